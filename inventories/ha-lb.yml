@@ -60,7 +60,7 @@ prometheus:
   scrape_agents: true
   jobs:
     consul-node-exporter:
-      tag: node-exporter
+      tags: [node-exporter]
       meta_labels: [app, team, project]
   alerts: true
 

@@ -51,6 +51,6 @@ datacenters:
 prometheus:
   scrape_agents: true
   jobs:
-    node-exporter: { tag: metrics }
+    node-exporter: { tags: [metrics] }
   alerts: true
   dashboard: true

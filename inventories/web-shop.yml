@@ -46,4 +46,4 @@ datacenters:
 prometheus:
   scrape_agents: true
   alerts: true
-  jobs: { web: { tag: metrics } }
+  jobs: { web: { tags: [metrics] } }

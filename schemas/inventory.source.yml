@@ -1573,8 +1573,13 @@ definitions:
     type: [boolean, object, "null"]
     properties:
       scrape_agents:
-        description: Scrape the metrics of all agents. This also enables telemetry on the agents.
-        type: [boolean, "null"]
+        description: >-
+          True scrapes the metrics of all agents, and `servers` only those of the servers. This also enables telemetry
+          on these agents.
+        type: [boolean, string, "null"]
+        pattern: "^servers$"
+        x-expected: "`true`, `false` or `servers`"
+        examples: [servers]
         default: false
       scrape_interval:
         description: Time between two scrapes.
@@ -1620,15 +1625,39 @@ definitions:
         description: Scrape jobs that find their targets in Consul, by name.
         type: [object, "null"]
         additionalProperties:
-          description: One scrape job. Except for `tag` and `meta_labels`, it has Prometheus's own keys.
+          description: >-
+            One scrape job. It selects its targets with `services`, `tags` or both. Except for these, `consul_labels`
+            and `meta_labels`, it has Prometheus's own keys. If its targets have their own label `service`, leave that
+            out of `consul_labels`, or Prometheus renames theirs to `exported_service`.
           type: [object, "null"]
           properties:
-            tag:
-              description: Services with this tag are scraped.
-              type: string
-              pattern: '^[^,\s]+$'
-              x-expected: one tag without commas or spaces
-              examples: [node-exporter]
+            services:
+              description: >-
+                The names of the services to scrape. `[]` selects all services except sidecars. It also skips the
+                service `consul`, unless your relabel rules give that another port.
+              type: [array, "null"]
+              items:
+                type: string
+                pattern: '^[^\s,*+?|^$()\[\]\\]+$'
+                x-expected: "an exact name (for a pattern, add a `keep` rule to a job with `services: []`)"
+              examples: [[nomad, nomad-client]]
+            tags:
+              description: >-
+                The job scrapes only instances that have all of these tags, which are case-sensitive. Without
+                `services`, it skips sidecars, which inherit the tags of their services.
+              type: [array, "null"]
+              items: { type: string, pattern: '^[^\r\n]+$', x-expected: a tag of one line }
+              examples: [[metrics]]
+            consul_labels:
+              description: >-
+                The labels that each target gets from Consul. `meta` stands for a label meta_KEY for each key of the
+                service's meta. Leave out a label that the target's metrics have too, such as Traefik's `service`, or
+                Prometheus renames theirs to `exported_service`. If your rules send several services to one address,
+                leave out the labels that differ, or each sum counts that address several times.
+              type: [array, "null"]
+              items: { type: string, enum: [datacenter, meta, node, role, service, service_id] }
+              default: [datacenter, meta, node, role, service, service_id]
+              examples: [[datacenter, node]]
             metrics_path:
               description: Path of the metrics, with an optional query.
               type: [string, "null"]
@@ -1647,7 +1676,8 @@ definitions:
               x-expected: a duration such as "15s"
             meta_labels:
               description: >-
-                Keys of a service's meta that become labels. By default, each key becomes a label with the prefix meta_.
+                Keys of a service's meta that become labels under their own names, in place of `meta` in
+                `consul_labels`.
               type: [array, "null"]
               items:
                 type: string
@@ -1679,7 +1709,9 @@ definitions:
                 - PrometheusText1.0.0
                 - null
             honor_labels:
-              description: Prefer the target's labels.
+              description: >-
+                Prefer the labels of the target's metrics to those of the job. Otherwise, Prometheus gives them the
+                prefix `exported_`. To avoid a clash with a label from Consul, leave it out of `consul_labels`.
               type: [boolean, "null"]
             honor_timestamps:
               description: Use the target's timestamps.
@@ -1876,10 +1908,9 @@ definitions:
             extra_scrape_metrics: &extra_scrape_metrics
               description: Store more metrics about each scrape.
               type: [boolean, "null"]
-          x-required: [tag]
           additionalProperties: false
           x-type: object
-        examples: [{ node-exporter: { tag: node-exporter } }]
+        examples: [{ node-exporter: { services: [node-exporter] } }]
       alerts:
         description: Write alert rules for the cluster, with tests.
         type: [boolean, "null"]

@@ -59,6 +59,9 @@ scrape_configs:
       - source_labels: ["__meta_consul_tags"]
         regex: "(?s).*,node-exporter,.*"
         action: "keep"
+      - source_labels: ["__meta_consul_service"]
+        regex: ".+-sidecar-proxy"
+        action: "drop"
       - regex: "__meta_consul_service_metadata_(app|project|team)"
         replacement: "$1"
         action: "labelmap"

@@ -137,6 +137,9 @@ scrape_configs:
       - source_labels: ["__meta_consul_tags"]
         regex: "(?s).*,metrics,.*"
         action: "keep"
+      - source_labels: ["__meta_consul_service"]
+        regex: ".+-sidecar-proxy"
+        action: "drop"
       - regex: "__meta_consul_service_metadata_(.+)"
         replacement: "meta_$1"
         action: "labelmap"

@@ -43,4 +43,4 @@ prometheus:
   scrape_agents: true
   # alerts: true                      # alert rules; Consul 2.0.2 to 2.0.x lacks some of their metrics
   jobs:
-    node-exporter: { tag: metrics }
+    node-exporter: { tags: [metrics] }

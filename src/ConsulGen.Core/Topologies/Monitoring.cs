@@ -20,7 +20,10 @@ public sealed record Monitoring(string Cluster)
     /// <summary>The block as the inventory has it, after placeholders are expanded.</summary>
     public MapValue Source { get; init; } = MapValue.Empty;
 
-    public bool ScrapeAgents { get; init; }
+    public ScrapedAgents ScrapedAgents { get; init; }
+
+    /// <summary>Whether Prometheus scrapes at least the servers.</summary>
+    public bool ScrapesAgents => ScrapedAgents != ScrapedAgents.None;
 
     public bool Alerts { get; init; }
 
@@ -67,6 +70,11 @@ public sealed record Monitoring(string Cluster)
     /// <summary>The default directory of this inventory's token and certificates on the Prometheus machine.</summary>
     public string SecretsDirectory => $"/etc/prometheus/consul-{Cluster}";
 
+    /// <summary>Whether Prometheus scrapes the agent's own metrics.</summary>
+    public bool Scrapes(Agent agent) => Scrapes(agent.IsServer);
+
+    internal bool Scrapes(bool isServer) => isServer ? ScrapesAgents : ScrapedAgents == ScrapedAgents.All;
+
     /// <summary>The address of an agent's port if the only Prometheus runs on the agent's host. Else, null.</summary>
     public string? LocalAddressOf(Agent agent, string port) =>
         Addresses is [var only] && Address.Canonical(only) == agent.Address
@@ -97,10 +105,23 @@ public sealed record Monitoring(string Cluster)
             : null;
 }
 
-/// <summary>A Prometheus job that scrapes the services with a tag.</summary>
-/// <param name="Tag">The job scrapes services with this tag.</param>
-public sealed record ScrapeJob(string Name, string Tag, SourceSpan Span)
+/// <summary>The values of <c>scrape_agents</c>, from the fewest agents to the most.</summary>
+public enum ScrapedAgents
 {
+    None,
+    Servers,
+    All,
+}
+
+/// <summary>A Prometheus job that scrapes services, which it finds in Consul.</summary>
+public sealed record ScrapeJob(string Name, ServiceSelector Selector, SourceSpan Span)
+{
+    /// <summary>The items of <c>services</c>, with their positions.</summary>
+    public ImmutableArray<ScalarValue> ServiceNames { get; init; } = [];
+
+    /// <summary>The words of <c>consul_labels</c>: names of labels, and <see cref="TargetLabels.AllMeta"/>.</summary>
+    public required NameSet ConsulLabels { get; init; }
+
     public string? MetricsPath { get; init; }
 
     public string? Scheme { get; init; }
@@ -113,6 +134,12 @@ public sealed record ScrapeJob(string Name, string Tag, SourceSpan Span)
     /// <summary>The author's relabel rules for targets.</summary>
     public IEnumerable<MapValue> RelabelRules => Settings["relabel_configs"].ListItems<MapValue>();
 
-    /// <summary>Keys of a service's <c>meta</c> that become labels. If it is empty, all do, under safe names.</summary>
+    /// <summary>Keys of a service's <c>meta</c> that become labels under their own names.</summary>
     public ImmutableArray<string> MetaLabels { get; init; } = [];
+
+    /// <summary>Whether each key of a service's <c>meta</c> becomes a label with a prefix.</summary>
+    public bool CopiesAllMeta => MetaLabels.IsEmpty && ConsulLabels.Items.Contains(TargetLabels.AllMeta);
+
+    /// <summary>Whether one of the author's rules sets the address that Prometheus scrapes.</summary>
+    public bool SetsAddress => RelabelRules.Any(rule => rule.Text("target_label") == TargetLabels.Endpoint);
 }

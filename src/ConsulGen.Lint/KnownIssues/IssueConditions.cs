@@ -70,7 +70,7 @@ public static class IssueConditions
         agent
             .Settings.At("uses", "services")
             .ListItems<ScalarValue>()
-            .Any(name => LookupTarget.Parse(TargetKind.Service, name.Text, agent.Datacenter).Tags != TagSet.Empty);
+            .Any(name => LookupTarget.Parse(TargetKind.Service, name.Text, agent.Datacenter).Tags != NameSet.Empty);
 
     public static IEnumerable<MapValue> UpstreamsOf(Agent agent) =>
         ServicesOf(agent).SelectMany(DefinitionKeys.UpstreamsOf);

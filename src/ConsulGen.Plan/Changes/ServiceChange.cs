@@ -37,7 +37,7 @@ internal sealed record ServiceChange(
             lookup is { Old.Answer.HasFailedOver: false, New.Answer.HasFailedOver: true }
         );
         var broken = change.Pairs.BrokenLookups.Where(lookup => lookup is { LostWay: null, LostRight: null });
-        var lookups = broken.Concat(failovers).Where(lookup => lookup.New.Target.Kind != TargetKind.Tag);
+        var lookups = broken.Concat(failovers).Where(lookup => lookup.New.Target.Kind != TargetKind.Search);
         var found = lookups.SelectMany(lookup => lookup.Old!.Answer.Instances.Take(1));
         return found.Any(instance => Includes(instance) && (tag is null || instance.Tags.Contains(tag)));
     }

@@ -182,10 +182,10 @@ internal sealed class UncheckedChanges(
     {
         const string Reason = "No instance keeps it, so a program that still looks it up finds nothing.";
         // The rules about look-ups judge the tags that scrape jobs and proxies search.
-        var searches = change.Pairs.Lookups.Select(lookup => lookup.Old?.Target);
-        var searched = searches.Where(target => target?.Kind == TargetKind.Tag).Select(target => target!.Name).ToList();
+        var selectors = change.Pairs.Lookups.Select(l => l.Old?.Target.Selector).OfType<ServiceSelector>().ToList();
         foreach (var service in ServiceChange.Find(change).Where(service => service.New.Count > 0))
         {
+            var searched = selectors.Where(s => s.Accepts(service.Name)).SelectMany(s => s.Tags.Items);
             var lost = service.ListLostTags().Except(searched).Where(tag => !LookupDegraded.ConfiguresProxy(tag));
             var tags = lost.Where(tag => !service.BreaksLookup(change, tag) && !IsRetired(tag, service)).ToList();
             if (tags.Count == 0)

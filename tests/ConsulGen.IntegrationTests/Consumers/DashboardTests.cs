@@ -33,17 +33,20 @@ public class DashboardTests
         Assert.InRange(queries.Count, 10, 100);
     }
 
-    /// <summary>The exporter responds for a service that is down, so <c>up</c> is 1.</summary>
+    /// <summary>
+    /// The exporter responds for a service that is down, so <c>up</c> is 1. A job with <c>consul_labels: []</c> counts
+    /// too, and the agents don't.
+    /// </summary>
     [ConditionalTheory("promtool")]
     [InlineData("host-services")]
-    public void a_failed_probe_is_a_service_that_does_not_answer(string bundle)
+    public void reachable_targets_count_probes_and_jobs_without_labels(string bundle)
     {
         var query = Panels(bundle)
             .Where(p => p.TryGetProperty("targets", out _))
             .SelectMany(p => p.GetProperty("targets").EnumerateArray())
             .Select(t => t.GetProperty("expr").GetString() ?? "")
-            .Single(q => q.Contains("service!=", StringComparison.Ordinal))
-            .Replace("$datacenter", ".*", StringComparison.Ordinal);
+            .Single(q => q.Contains("probe_success", StringComparison.Ordinal))
+            .Replace("$datacenter", "dc1", StringComparison.Ordinal);
         using var directory = new ScratchDirectory();
         const string Labels = "job=\"probe-tcp\", service=\"web\", datacenter=\"dc1\"";
         var test = $$"""
@@ -51,10 +54,13 @@ public class DashboardTests
               - input_series:
                   - { series: 'up{consul_cluster="{{bundle}}", {{Labels}}}', values: '1 1' }
                   - { series: 'probe_success{consul_cluster="{{bundle}}", {{Labels}}}', values: '0 0' }
+                  - { series: 'up{consul_cluster="{{bundle}}", job="bare"}', values: '1 1' }
+                  - { series: 'up{consul_cluster="{{bundle}}", job="consul", datacenter="dc1"}', values: '1 1' }
+                  - { series: 'up{consul_cluster="{{bundle}}", job="web", datacenter="dc2"}', values: '1 1' }
                 promql_expr_test:
                   - expr: {{JsonSerializer.Serialize(query)}}
                     eval_time: 1m
-                    exp_samples: [{ labels: '{{{Labels}}}', value: 0 }]
+                    exp_samples: [{ labels: '{{{Labels}}}', value: 0 }, { labels: '{job="bare"}', value: 1 }]
             """;
 
         var ran = Run.Program(Programs.Path("promtool"), ["test", "rules", directory.Write("test.yml", test)]);

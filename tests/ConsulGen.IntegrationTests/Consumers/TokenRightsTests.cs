@@ -93,7 +93,10 @@ public sealed class TokenRightsTests : IDisposable
             gossip: {}
             tls: {}
             acl: {}
-            prometheus: { scrape_agents: true, token_file: /etc/prometheus/consul.token, jobs: { web: { tag: web } } }
+            prometheus:
+              scrape_agents: true
+              token_file: /etc/prometheus/consul.token
+              jobs: { web: { tags: [web] } }
             datacenters:
               dc1:
                 servers:

@@ -61,7 +61,7 @@ public sealed class MergeTests(ITestOutputHelper output)
           alerts: true
           dashboard: true
           jobs:
-            node-exporter: { tag: metrics }
+            node-exporter: { tags: [metrics] }
 
         """;
 
@@ -77,7 +77,7 @@ public sealed class MergeTests(ITestOutputHelper output)
         ("agent-setting", "log_level: INFO", "log_level: INFO\n  disable_coordinates: true"),
         ("unit-setting", "70000", "80000"),
         ("nginx-directive", "timeout: 4s", "timeout: 4s, tcp_nodelay: \"on\""),
-        ("scrape-job", "  jobs:", "  jobs:\n    api: { tag: v1 }"),
+        ("scrape-job", "  jobs:", "  jobs:\n    api: { tags: [v1] }"),
         ("key", "color: red", "color: red\n  shop/size: large"),
         ("upgrade", "1.21.4", "1.22.7"),
     ];

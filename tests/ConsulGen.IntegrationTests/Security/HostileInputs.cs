@@ -50,7 +50,7 @@ internal static class HostileInputs
         ),
         TooLarge(
             "2,000 scrape jobs of 999 servers",
-            $"prometheus: {{ jobs: {{ {List(2000, i => $"j{i}: {{ tag: t{i} }}")} }} }}\n" + Servers(999)
+            $"prometheus: {{ jobs: {{ {List(2000, i => $"j{i}: {{ tags: [t{i}] }}")} }} }}\n" + Servers(999)
         ),
         TooLarge(
             "1,000 ranges in a risk",

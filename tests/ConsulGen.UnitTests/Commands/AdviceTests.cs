@@ -18,7 +18,7 @@ public sealed class AdviceTests
     [InlineData("scrape_agents: true", "Move it below `prometheus`.")]
     [InlineData("services: [web]", "as in `services: { node-exporter: { port: 9100")]
     [InlineData("lint: { ignore: [single-server] }", "as in `ignore: { even-server-count: \"migration until May\" }`")]
-    [InlineData("prometheus: { dashboard: true }", "Set `prometheus.scrape_agents` to `true`.")]
+    [InlineData("prometheus: { dashboard: true }", "Set `prometheus.scrape_agents` to `true` or `servers`.")]
     [InlineData("deploy: { hosts: external }", "Set `deploy.api`")]
     public void a_misplaced_setting_gets_the_right_form(string line, string help) =>
         Assert.Contains(help, Assert.Single(Inputs.Compile(Cluster + line).Findings).Help, StringComparison.Ordinal);

@@ -18,6 +18,8 @@ public sealed partial class RecipeTests
           "consul": { "hosts": ["a1", "a2"] } }
         """;
 
+    private const string NomadJob = "Scrape Nomad's servers and clients";
+
     private const string Config = "rootfs/etc/consul.d/consul.hcl";
 
     /// <summary>For each heading: a file below <c>hosts</c>, and a text that only the recipe puts there.</summary>
@@ -78,10 +80,22 @@ public sealed partial class RecipeTests
     }
 
     [Fact]
+    public void the_job_for_nomad_selects_its_http_ports()
+    {
+        var inventory = Compile(ReadBlock(NomadJob));
+
+        Assert.Empty(inventory.Findings.Where(f => f.Severity > Severity.Info && !IsAboutAge(f)).Select(Inputs.Show));
+        var jobs = Inputs.Built(inventory).Text("prometheus/consul.scrape.yml");
+        Assert.Matches("""services: \["nomad", "nomad-client"]\s+tags: \["http"]""", jobs);
+        Assert.DoesNotContain("target_label: \"datacenter\"", jobs, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void each_recipe_has_a_test()
     {
         var headings = Recipe().Matches(DocPage.Text(Page)).Select(recipe => recipe.Groups["heading"].Value);
-        Assert.Equal(["Find out why a host has a value", "Silence a warning"], headings.Except(Results.Keys));
+        string[] withOwnTest = [NomadJob, "Find out why a host has a value", "Silence a warning"];
+        Assert.Equal(withOwnTest, headings.Except(Results.Keys));
     }
 
     private static bool IsAboutAge(Finding finding) => RuleCatalog.All[finding.Rule].IsAboutReleaseAge;

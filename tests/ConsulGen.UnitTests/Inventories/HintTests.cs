@@ -38,9 +38,10 @@ public sealed class HintTests
     [InlineData("agent: { files: {} }", "Move it out of `agent`", "files: {}")]
     [InlineData("groups: { web: {} }", "`servers` or `clients`", "")]
     [InlineData("wibble: 1", "`consulgen explain inventory`", "")]
-    [InlineData("prometheus: { jobs: { a: { tag: a, filter: x } } }", "`relabel_configs`", "")]
-    [InlineData("prometheus: { jobs: { a: { tag: a, node_meta: {} } } }", "__meta_consul_metadata_", "")]
-    [InlineData("prometheus: { jobs: { a: { tag: a, wibble: 1 } } }", "explain prometheus.jobs.NAME`", "")]
+    [InlineData("prometheus: { jobs: { a: { tags: [a], filter: x } } }", "`relabel_configs`", "")]
+    [InlineData("prometheus: { jobs: { a: { tags: [a], node_meta: {} } } }", "__meta_consul_metadata_", "")]
+    [InlineData("prometheus: { jobs: { a: { tags: [a], consul_sd_configs: [] } } }", "Move its `services`", "")]
+    [InlineData("prometheus: { jobs: { a: { tags: [a], wibble: 1 } } }", "explain prometheus.jobs.NAME`", "")]
     [InlineData(
         "gossip: true\nsecrets: { gossip_key: { file: files/gossip.key } }",
         "`command: [cat, FILE]`",

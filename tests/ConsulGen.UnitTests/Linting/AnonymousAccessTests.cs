@@ -71,7 +71,7 @@ public sealed class AnonymousAccessTests
             $$"""
             consul: { version: 1.22.7 }
             agent: { acl: { enabled: true } }
-            prometheus: { address: 10.0.1.1, token_file: null, jobs: { web: { tag: web } } }
+            prometheus: { address: 10.0.1.1, token_file: null, jobs: { web: { tags: [web] } } }
             datacenters:
               dc1:
                 servers: { agent: { acl: { default_policy: {{servers}} } }, hosts: { s1: { address: 10.0.0.1 } } }

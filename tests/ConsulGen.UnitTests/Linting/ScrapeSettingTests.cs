@@ -17,7 +17,7 @@ public sealed class ScrapeSettingTests
     [InlineData("metric_relabel_configs: [{ action: drop, regex: '*_total' }]", "RE2")]
     [InlineData("bearer_token_file: /a, basic_auth: { username: a }", "several ways")]
     public void reports_a_wrong_key_of_a_job_without_its_secret(string setting, string expected) =>
-        AssertReported($"jobs: {{ a: {{ tag: a, {setting} }} }}", expected);
+        AssertReported($"jobs: {{ a: {{ tags: [a], {setting} }} }}", expected);
 
     [Theory]
     [InlineData("alertmanagers: ['http://a:hunter2000@am:9093']", "1:31: error invalid-alertmanager")]
@@ -41,9 +41,11 @@ public sealed class ScrapeSettingTests
     [InlineData("remote_write: [{ url: 'https://store', sigv4: { secret_key: hunter2000 } }]", "`secret_key`")]
     [InlineData("remote_write: [{ url: 'store:9090' }]", "a URL")]
     [InlineData("remote_write: [{ name: a }]", "`url`")]
-    [InlineData("jobs: { consul-backup: { tag: a } }", "already generates")]
-    [InlineData("jobs: { a: { tag: a, meta_labels: [consul_cluster] } }", "not one of consul_cluster")]
-    [InlineData("jobs: { a: { tag: a, relabel_configs: [{ target_label: consul_cluster }] } }", "label-reserved")]
+    [InlineData("scrape_agents: server", "`true`, `false` or `servers`")]
+    [InlineData("scrape_agents: False", "nothing-to-scrape")]
+    [InlineData("jobs: { consul-backup: { tags: [a] } }", "already generates")]
+    [InlineData("jobs: { a: { tags: [a], meta_labels: [consul_cluster] } }", "not one of consul_cluster")]
+    [InlineData("jobs: { a: { tags: [a], relabel_configs: [{ target_label: consul_cluster }] } }", "label-reserved")]
     public void reports_a_wrong_key_of_prometheus_without_its_secret(string setting, string expected) =>
         AssertReported(setting, expected);
 
@@ -56,7 +58,7 @@ public sealed class ScrapeSettingTests
     [InlineData("__meta_consul_servce", "__meta_consul_service")]
     public void suggests_the_label_that_the_discovery_sets(string label, string expected) =>
         AssertReported(
-            $"jobs: {{ a: {{ tag: a, relabel_configs: [{{ source_labels: [{label}], action: keep }}] }} }}",
+            $"jobs: {{ a: {{ tags: [a], relabel_configs: [{{ source_labels: [{label}], action: keep }}] }} }}",
             $"Did you mean `{expected}`?"
         );
 

@@ -90,8 +90,8 @@ public sealed class AffectedUserTests
     public void the_plan_lists_a_scrape_job_and_the_reload_of_a_service_with_a_token()
     {
         var plan = Plan(
-            Replace("tags: [metrics]", "tags: [metrics, pci]"),
-            Replace("tag: metrics", "tag: metrics, scheme: https")
+            Replace("81, tags: [metrics]", "81, tags: [metrics, pci]"),
+            Replace("apps: { tags: [metrics]", "apps: { tags: [metrics], scheme: https")
         );
         Assert.Contains(plan.Changes.SelectMany(change => change.Details), row => row.Key == "jobs.apps.scheme");
         Assert.Contains(plan.Stages, stage => stage is { Action: StageAction.Reload, Hosts.Length: 4 });

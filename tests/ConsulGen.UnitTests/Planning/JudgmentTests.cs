@@ -27,7 +27,7 @@ public sealed class JudgmentTests
     [InlineData("agent: { log_level: debug, dns_config: { service_ttl: { '*': 5s } } }")]
     [InlineData("systemd: { Service: { LimitNOFILE: 131072 } }")]
     [InlineData("nginx: { proxy_connect_timeout: 3s }")]
-    [InlineData("prometheus: { jobs: { a: { tag: a } } }\nservices: { exporter: { port: 9100, tags: [a] } }")]
+    [InlineData("prometheus: { jobs: { a: { tags: [a] } } }\nservices: { exporter: { port: 9100, tags: [a] } }")]
     [InlineData("prometheus: { global: { external_labels: { env: prod } } }")]
     [InlineData("header: Ours")]
     [InlineData("kv: { app/color: blue }")]
@@ -46,7 +46,8 @@ public sealed class JudgmentTests
     [InlineData("templates: { alerts.yml: alerts.yml.liquid }", "? templates.alerts.yml")]
     [InlineData("prometheus: { global: { sample_limit: 5000 } }", "? prometheus.global.sample_limit")]
     [InlineData(
-        "prometheus: { jobs: { a: { tag: a, relabel_configs: [{ action: keep }] } } }\nservices: { a: { tags: [a] } }",
+        "prometheus: { jobs: { a: { tags: [a], relabel_configs: [{ action: keep }] } } }\n"
+            + "services: { a: { tags: [a] } }",
         "a.relabel_configs"
     )]
     [InlineData("consul: { binary: /opt/bin/consul }", "? consul.binary")]

@@ -23,10 +23,10 @@ blocked:
     message: 'has the tag `main`'
   a relabel rule drops all targets of a scrape job:
     edits:
-      - replace: 'metrics }'
-        with: 'metrics, relabel_configs: [{ source_labels: [__meta_consul_service], regex: x, action: keep }] }'
+      - replace: '[metrics] }'
+        with: '[metrics], relabel_configs: [{ source_labels: [__meta_consul_service], regex: x, action: keep }] }'
     rule: lookup-broken
-    message: 'drop each service with this tag'
+    message: 'drop each service that it selects'
   the only host of a subset is removed:
     edits:
       - delete_line: 'canary1:'
@@ -150,8 +150,8 @@ warned:
     message: '95%'
   a service loses the tag of a scrape job:
     edits:
-      - replace: 'tags: [metrics]'
-        with: 'tags: [pci]'
+      - replace: '81, tags: [metrics]'
+        with: '81, tags: [pci]'
     rule: lookup-degraded
     message: 'no longer finds `cart`. The scrape job `apps` uses it.'
   a service loses the tag of Traefik:
@@ -453,8 +453,8 @@ safe:
         with: "permissions:\n          - { action: allow, http: { path_exact: /health } }"
   a scrape job adds a label:
     edits:
-      - replace: 'tag: metrics'
-        with: 'tag: metrics, relabel_configs: [{ target_label: env, replacement: prod }]'
+      - replace: 'apps: { tags: [metrics]'
+        with: 'apps: { tags: [metrics], relabel_configs: [{ target_label: env, replacement: prod }]'
   Prometheus and its host get a new address together:
     edits:
       - replace: '10.1.9.1'

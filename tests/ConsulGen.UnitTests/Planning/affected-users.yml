@@ -39,7 +39,7 @@ config_entries:
           - { action: allow, http: { path_prefix: /v1/, methods: [GET, POST] } }
 prometheus:
   address: 10.1.9.1
-  jobs: { apps: { tag: metrics } }
+  jobs: { apps: { tags: [metrics] } }
 traits:
   cart:
     envoy: true

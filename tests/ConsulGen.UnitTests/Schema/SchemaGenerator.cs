@@ -102,6 +102,9 @@ internal static class SchemaGenerator
                     schema.Remove("examples");
             }
 
+            // The program reads its defaults from x-default, which editors ignore.
+            if (schema["default"] is { } standard)
+                schema["x-default"] = standard.DeepClone();
             if (schema["default"] is { } value && schema["description"] is { } description && schema.Remove("default"))
                 schema["description"] =
                     $"{description.ToString().TrimEnd('.')}. Default: "

@@ -3,6 +3,7 @@ namespace ConsulGen.Tests.Topologies;
 public sealed class MonitoringTests
 {
     private const string Env = "source_labels: [__meta_consul_metadata_env]";
+    private const string KeepA = "{ action: keep, source_labels: [a], regex: ";
 
     [Theory]
     [InlineData($"{{ {Env}, regex: stg, action: keep }}", "web1")]
@@ -18,15 +19,20 @@ public sealed class MonitoringTests
     [InlineData("{ source_labels: [env], regex: stg, action: keep }", "NoMatch")]
     [InlineData("{ action: drop }", "NoMatch")]
     [InlineData($"{{ target_label: team, replacement: a }}, {{ {Env}, regex: stg, action: keep }}", "web1")]
-    [InlineData($"{{ {Env}, target_label: env }}, {{ source_labels: [env], regex: stg, action: keep }}", "Unknown")]
-    [InlineData($"{{ action: labeldrop, regex: a }}, {{ {Env}, regex: stg, action: keep }}", "Unknown")]
+    [InlineData($"{{ {Env}, target_label: env }}, {{ source_labels: [env], regex: stg, action: keep }}", "web1")]
+    [InlineData($"{{ action: labeldrop, regex: a }}, {{ {Env}, regex: stg, action: keep }}", "web1")]
+    [InlineData($"{{ action: labeldrop, regex: .*_env }}, {{ {Env}, regex: stg, action: keep }}", "NoMatch")]
+    [InlineData($"{{ {Env}, regex: s(.+), target_label: a, replacement: '${{1}}$$$1x' }}, {KeepA}'tg\\$' }}", "web1")]
+    [InlineData($"{{ {Env}, target_label: a, action: uppercase }}, {KeepA}STG }}", "Unknown")]
+    [InlineData($"{{ {Env}, target_label: $1 }}, {KeepA}stg }}", "Unknown")]
+    [InlineData($"{{ action: labelmap, regex: .*_env, replacement: a }}, {KeepA}stg }}", "Unknown")]
     [InlineData($"{{ {Env}, target_label: node, action: keepequal }}", "Unknown")]
     [InlineData($"{{ {Env}, regex: '[[:alpha:]]+', action: keep }}", "Unknown")]
     [InlineData("{ source_labels: [__meta_consul_health], regex: passing, action: keep }", "Unknown")]
     [InlineData("{ source_labels: [__meta_consul_metadata_consul_version], regex: 2.*, action: keep }", "Unknown")]
     public void a_job_finds_the_targets_that_its_rules_keep(string rules, string expected)
     {
-        var topology = Compile($"jobs: {{ node: {{ tag: metrics, relabel_configs: [{rules}] }} }}").Topology!;
+        var topology = Compile($"jobs: {{ node: {{ tags: [metrics], relabel_configs: [{rules}] }} }}").Topology!;
 
         var answer = Assert.Single(topology.Effects.Lookups, lookup => lookup.Kind == LookupKind.ScrapeJob).Answer;
 
@@ -42,7 +48,7 @@ public sealed class MonitoringTests
     [InlineData("10.0.1.1, 10.0.1.2", "${address}", "10.0.0.1 10.0.0.2 10.0.0.3")]
     public void prometheus_asks_the_local_agent_if_each_machine_has_one(string addresses, string bind, string expected)
     {
-        var compilation = Compile($"address: [{addresses}], jobs: {{ node: {{ tag: metrics }} }}", bind: bind);
+        var compilation = Compile($"address: [{addresses}], jobs: {{ node: {{ tags: [metrics] }} }}", bind: bind);
 
         var jobs = Inputs.Built(compilation).Text("prometheus/consul.scrape.yml");
 
@@ -120,7 +126,7 @@ public sealed class MonitoringTests
     public void vmagent_needs_a_connection_for_each_service_over_https()
     {
         var services = Enumerable.Range(1, 200).Select(n => $"s{n}: {{ port: {20000 + n}, tags: [metrics] }}");
-        var dropsAll = "jobs: { node: { tag: metrics, relabel_configs: [{ action: drop }] } }";
+        var dropsAll = "jobs: { node: { tags: [metrics], relabel_configs: [{ action: drop }] } }";
 
         var findings = Compile(dropsAll, services: string.Join(", ", services)).Findings;
 
@@ -138,7 +144,7 @@ public sealed class MonitoringTests
             consul: { version: 2.1.0 }
             backup: { every: 1h }
             services: { node: { port: 9100, tags: [metrics] } }
-            prometheus: { alerts: true, jobs: { node: { tag: metrics, relabel_configs: [{ action: {{action}} }] } } }
+            prometheus: { alerts: true, jobs: { node: { tags: [metrics], relabel_configs: [{ action: {{action}} }] } } }
             datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }
             """
         );
@@ -151,7 +157,7 @@ public sealed class MonitoringTests
     private static Bundle BuildEverything(string name) =>
         Inputs.Built(
             Compile(
-                "scrape_agents: true, alerts: true, dashboard: true, blackbox: 'a:1', jobs: { node: { tag: metrics } }",
+                "scrape_agents: true, alerts: true, dashboard: true, blackbox: 'a:1', jobs: { a: { tags: [metrics] } }",
                 name,
                 checks: "{ tcp: '${address}:80', interval: 10s }"
             )

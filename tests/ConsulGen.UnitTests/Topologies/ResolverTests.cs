@@ -383,7 +383,7 @@ public class ResolverTests
     [Theory]
     [InlineData("consul: { version: 1.21.4, config_dir: /etc/systemd/system/consul.service/x }", "invalid-path")]
     [InlineData(
-        "consul: { version: 1.21.4 }\nprometheus: { scrape_agents: true, jobs: { consul: { tag: a } } }",
+        "consul: { version: 1.21.4 }\nprometheus: { scrape_agents: true, jobs: { consul: { tags: [a] } } }",
         "value-not-allowed"
     )]
     [InlineData("consul: { version: 1.21.4 }\nagent: { retry_join: [null] }", "wrong-type")]
@@ -405,7 +405,7 @@ public class ResolverTests
     [InlineData("vars: { m: { a: 1 } }\nsystemd: { Service: { Environment: \"${vars.m}\" } }", "invalid-override")]
     [InlineData("agent: { data_dir: { secret: k } }\nsecrets: { k: { env: KEY } }", "invalid-path")]
     [InlineData("secrets: { k: { env: PATH } }", "value-not-allowed")]
-    [InlineData("prometheus: { jobs: { '': { tag: x } } }", "invalid-name")]
+    [InlineData("prometheus: { jobs: { '': { tags: [x] } } }", "invalid-name")]
     public void an_invalid_inventory_gives_a_finding(string head, string rule) =>
         Assert.Contains(Inputs.Compile(head + "\n" + Servers).Findings, f => f.Rule == rule);
 

@@ -14,7 +14,7 @@ prometheus:
   dashboard: true
   jobs:
     node:
-      tag: metrics
+      tags: [metrics]
       meta_labels: [team]
       relabel_configs: # They check that lint and Prometheus see the same labels.
         - source_labels: [node, team, job, role, __meta_consul_tags]

@@ -88,8 +88,8 @@ internal static class TopologyDiagram
         foreach (var datacenter in topology.Datacenters)
         {
             var targets = new List<string>();
-            if (monitoring.ScrapeAgents && Connections.Find(datacenter, monitoring, ConnectionPurpose.Scrape).Any())
-                targets.Add("agents");
+            if (Connections.Find(datacenter, monitoring, ConnectionPurpose.Scrape).Any())
+                targets.Add(monitoring.ScrapedAgents == ScrapedAgents.Servers ? "servers" : "agents");
             if (!monitoring.Jobs.IsEmpty && ServiceDiscovery.FindEndpoints(datacenter, monitoring) is not [])
                 targets.Add("services");
             if (targets.Count > 0)

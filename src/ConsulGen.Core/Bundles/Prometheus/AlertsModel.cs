@@ -59,14 +59,14 @@ internal sealed class AlertsModel(Topology topology) : ITemplateModel
         [.. topology.Datacenters.Where(d => Voters.QuorumOf(d).Tolerance > 0).Select(d => d.Name)];
 
     /// <summary>See <see cref="Feature.ExpiryMetrics"/>.</summary>
-    public bool HasCertificates => topology.Agents.Any(HasOwnCertificate);
+    public bool HasCertificates => topology.Agents.Any(a => IsWatched(a) && HasOwnCertificate(a));
 
     /// <summary>
     /// Whether to alert on the certificates of clients. False if servers renew the certificates of some clients, which
     /// they do every three days.
     /// </summary>
     public bool HasClientCertificates =>
-        topology.Agents.Any(a => !a.IsServer && HasOwnCertificate(a))
+        topology.Agents.Any(a => !a.IsServer && IsWatched(a) && HasOwnCertificate(a))
         && !topology.Agents.Any(a => !a.IsServer && !HasOwnCertificate(a) && a.Tls.IsOn);
 
     public bool HasMeshRoot =>
@@ -91,6 +91,9 @@ internal sealed class AlertsModel(Topology topology) : ITemplateModel
 
     private List<ScrapeConfig> Jobs => field ??= PrometheusEmitter.ListJobs(topology, _monitoring);
 
+    /// <summary>Without <c>scrape_agents</c>, a team can still have its own job for all agents.</summary>
+    private bool IsWatched(Agent agent) => agent.IsServer || _monitoring.ScrapedAgents != ScrapedAgents.Servers;
+
     private static bool HasOwnCertificate(Agent agent) =>
         agent.Version.Has(Feature.ExpiryMetrics) && agent.Tls.HasCertificate(TlsSettings.Rpc);
 
@@ -107,13 +110,14 @@ internal sealed class AlertsModel(Topology topology) : ITemplateModel
             yield return [("job", Monitoring.AgentJob)];
         foreach (var job in ProbeJobs)
             yield return [("job", job)];
-        foreach (var job in _monitoring.Jobs.Where(job => HasService(job) && KeepsJobLabel(job)))
+        var jobsWithTargets = topology.Effects.Lookups.Where(HasTarget).Select(job => job.User.Name).ToHashSet();
+        foreach (var job in _monitoring.Jobs.Where(job => jobsWithTargets.Contains(job.Name) && KeepsJobLabel(job)))
             yield return [("job", job.Name)];
     }
 
-    /// <summary>Whether the inventory has a service for a job. Apps may not have registered theirs yet.</summary>
-    private bool HasService(ScrapeJob job) =>
-        topology.Agents.Any(a => a.Services.Any(service => DefinitionKeys.HasTag(service.Definition, job.Tag)));
+    /// <summary>Whether the inventory has a target for a job. Apps may not have registered theirs yet.</summary>
+    private static bool HasTarget(Lookup job) =>
+        job.Kind == LookupKind.ScrapeJob && job.Answer.Instances.Any(instance => instance.App is null);
 
     private static bool KeepsJobLabel(ScrapeJob job) => job.RelabelRules.All(r => r.Text("target_label") != "job");
 

@@ -6,7 +6,7 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>
-/// Writes the configuration of Prometheus: jobs for agents, and for services that it finds in Consul by tag.
+/// Writes the configuration of Prometheus: jobs for agents, and for services that it finds in Consul.
 /// </summary>
 public sealed class PrometheusEmitter : ITopologyEmitter
 {
@@ -45,7 +45,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     /// <summary>Whether a job finds its targets in Consul's catalog.</summary>
     public static bool UsesDiscovery(Topology topology) =>
         topology.Monitoring is { } monitoring
-        && (!monitoring.Jobs.IsEmpty || (monitoring.ScrapeAgents && topology.Pools.Any()));
+        && (!monitoring.Jobs.IsEmpty || topology.Pools.Any(monitoring.Scrapes));
 
     /// <summary>The paths of the certificates, keys and tokens that Prometheus reads, on its own machine.</summary>
     public static IEnumerable<string> ListCredentialFiles(Topology topology)
@@ -70,10 +70,10 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         return
         [
             .. AgentJobs(topology, monitoring),
-            .. monitoring.ScrapeAgents ? topology.Pools.SelectMany(p => PoolJob(p, topology, monitoring)) : [],
+            .. topology.Pools.Where(monitoring.Scrapes).SelectMany(p => PoolJob(p, topology, monitoring)),
             .. ProbeJobs(topology, monitoring),
             .. BackupJob(topology, monitoring),
-            .. monitoring.Jobs.Select(job => ServiceJob(job, asked, ListSidecars(topology, job.Tag))),
+            .. monitoring.Jobs.Select(job => ServiceJob(job, asked, topology)),
         ];
     }
 
@@ -110,14 +110,13 @@ public sealed class PrometheusEmitter : ITopologyEmitter
 
     private static IEnumerable<ScrapeConfig> AgentJobs(Topology topology, Monitoring monitoring)
     {
-        if (!monitoring.ScrapeAgents)
-            yield break;
         var hasCertificatePerCluster =
             monitoring.HasSeparateClusters && ScrapeTls.Client(monitoring, topology.Agents) is not null;
         var agentsWithAddress = topology.Agents.Where(a => a.Address.Length > 0 && a.Pool is null);
         // A scrape job has only one scheme, one token and one client certificate.
         var groups =
             from agent in agentsWithAddress
+            where monitoring.Scrapes(agent)
             let cluster = hasCertificatePerCluster ? agent.Acl.Primary : null
             group agent by (Port: MetricsPort.Find(agent), Token: ScrapeToken.FileFor(monitoring, agent), cluster);
         foreach (var group in groups.OrderBy(g => g.Key.Port, StringComparer.Ordinal))
@@ -174,7 +173,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     {
         var meta = MapValue.InOrder((Pool.MetaKey, ScalarValue.From(pool.Name)));
         var asked = Discoveries(topology.Datacenters.First(d => d.Name == pool.Datacenter), topology.Monitoring!);
-        return ("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("node_meta", meta))]));
+        return ("consul_sd_configs", new ListValue([.. asked.Select(a => a.For(("node_meta", meta)))]));
     }
 
     /// <summary>The rules that turn a discovered service into a port of its machine.</summary>
@@ -287,18 +286,23 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             )
         );
 
-    private static ScrapeConfig ServiceJob(ScrapeJob scrape, List<ConsulEndpoint> asked, List<Value> sidecars)
+    private static ScrapeConfig ServiceJob(ScrapeJob scrape, List<ConsulEndpoint> asked, Topology topology)
     {
         var job = new List<(string, Value)>();
         if (scrape.MetricsPath is not null)
             AddPathAndQuery(job, scrape.MetricsPath);
         if (scrape.Scheme is not null)
             job.Add(("scheme", scrape.Scheme));
-        var tags = ListValue.From([scrape.Tag]);
-        job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("tags", tags))])));
+        var filters = new List<(string, Value)>();
+        if (!scrape.Selector.Services.IsEmpty)
+            filters.Add(("services", ListValue.From(scrape.Selector.Services.Items)));
+        if (!scrape.Selector.Tags.IsEmpty)
+            filters.Add(("tags", ListValue.From(scrape.Selector.Tags.Items)));
+        job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For(filters))])));
         return new ScrapeConfig(scrape.Name, job)
         {
-            RelabelRules = [.. Relabel.Steps(scrape, sidecars)],
+            RelabelRules = [.. Relabel.SelectTargets(scrape.Selector, topology), .. Relabel.CopyLabels(scrape)],
+            FinalRules = scrape.Selector.SelectsAll ? [Relabel.DropRpcPorts(topology)] : [],
             Source = scrape,
         };
     }
@@ -321,16 +325,6 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         job.Add(("params", MapValue.InOrder([.. parameters])));
 
         static string Unescape(string text) => Uri.UnescapeDataString(text.Replace('+', ' '));
-    }
-
-    /// <summary>
-    /// The sidecars of the services with the tag, which they inherit (agent/sidecar_service.go).
-    /// </summary>
-    private static List<Value> ListSidecars(Topology topology, string tag)
-    {
-        var tagged = topology.Definitions.SelectMany(d => d.Services).Where(s => DefinitionKeys.HasTag(s, tag));
-        var sidecars = tagged.Select(service => service.At("connect", "sidecar_service")).OfType<Value>();
-        return [.. sidecars.Where(sidecar => sidecar is MapValue or ListValue)];
     }
 
     /// <summary>
@@ -386,6 +380,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     /// <summary>A server for service discovery, with its access settings.</summary>
     private sealed record ConsulEndpoint(IReadOnlyList<(string, Value)> Server, IReadOnlyList<(string, Value)> Access)
     {
-        public MapValue For(string filter, Value value) => MapValue.InOrder([.. Server, (filter, value), .. Access]);
+        public MapValue For(params IEnumerable<(string, Value)> filters) =>
+            MapValue.InOrder([.. Server, .. filters, .. Access]);
     }
 }

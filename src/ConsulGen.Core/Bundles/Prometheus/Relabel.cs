@@ -10,34 +10,54 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal static class Relabel
 {
-    /// <param name="sidecars">The sidecars of services with the tag. They only accept connections of the mesh.</param>
-    public static IEnumerable<Value> Steps(ScrapeJob scrape, List<Value> sidecars)
+    private const string Service = TargetLabels.Prefix + "service";
+
+    private const string SidecarSuffix = "-sidecar-proxy";
+
+    /// <summary>The rules that drop what the discovery finds, but the job doesn't select.</summary>
+    public static IEnumerable<Value> SelectTargets(ServiceSelector selector, Topology topology)
     {
-        yield return MapValue.InOrder(
-            ("source_labels", ListValue.From(["__meta_consul_tags"])),
-            // Prometheus joins tags with commas, also at both ends.
-            ("regex", $"(?s).*,{Escape(scrape.Tag)},.*"),
-            ("action", "keep")
-        );
-        // Drop sidecars by their name, because no label contains the kind of a service.
-        var ownNames = sidecars.OfType<MapValue>().Select(sidecar => sidecar.Text("name")).OfType<string>();
-        var patterns = ownNames.Distinct().Order(StringComparer.Ordinal).Select(Escape).Prepend(".+-sidecar-proxy");
-        if (sidecars.Count > 0)
-            yield return MapValue.InOrder(
-                ("source_labels", ListValue.From(["__meta_consul_service"])),
-                ("regex", string.Join('|', patterns)),
-                ("action", "drop")
-            );
-        var metaKeys = scrape.MetaLabels.IsEmpty
-            ? ".+"
-            : string.Join('|', scrape.MetaLabels.Order(StringComparer.Ordinal));
-        yield return MapValue.InOrder(
-            ("regex", $"{TargetLabels.ServiceMeta}({metaKeys})"),
-            ("replacement", scrape.MetaLabels.IsEmpty ? TargetLabels.CopiedMeta + "$1" : "$1"),
-            ("action", "labelmap")
-        );
-        foreach (var (from, to) in TargetLabels.Copies)
+        // Prometheus joins tags with commas, also at both ends.
+        foreach (var tag in selector.Tags.Items)
+            yield return Filter("keep", [TargetLabels.Prefix + "tags"], $"(?s).*,{Escape(tag)},.*");
+        if (!selector.Services.IsEmpty)
+            yield break;
+
+        // Sidecars accept only connections of the mesh. Drop them by name, because no label has the kind of a service.
+        var ownNames =
+            from datacenter in topology.Datacenters
+            from instance in topology.Effects.Catalog.ListInstances(datacenter.Name)
+            where instance.SidecarFor is not null && !instance.Name.EndsWith(SidecarSuffix, StringComparison.Ordinal)
+            where selector.Selects(instance) is not false
+            select Escape(instance.Name);
+        var patterns = ownNames.Distinct().Order(StringComparer.Ordinal).Prepend(".+" + SidecarSuffix);
+        yield return Filter("drop", [Service], string.Join('|', patterns));
+    }
+
+    /// <summary>The rules for <c>consul_labels</c> and <c>meta_labels</c>.</summary>
+    public static IEnumerable<Value> CopyLabels(ScrapeJob job)
+    {
+        if (job.CopiesAllMeta)
+            yield return CopyMeta(".+", TargetLabels.CopiedMeta);
+        else if (!job.MetaLabels.IsEmpty)
+            yield return CopyMeta(string.Join('|', job.MetaLabels.Order(StringComparer.Ordinal)), prefix: "");
+        foreach (var (from, to) in TargetLabels.ListCopies(job))
             yield return Copy(from, to);
+    }
+
+    /// <summary>
+    /// Drops the service <c>consul</c> at the RPC port, which has no metrics. It follows the author's rules, because
+    /// they can send that service to another port.
+    /// </summary>
+    public static MapValue DropRpcPorts(Topology topology)
+    {
+        // If the servers are elsewhere, assume Consul's default.
+        const int DefaultPort = 8300;
+        var ports = topology.Datacenters.SelectMany(datacenter =>
+            datacenter.Servers.Select(server => server.Ports["server"].Number).DefaultIfEmpty(DefaultPort)
+        );
+        var regex = $"{Catalog.ServerService};.*:({string.Join('|', ports.Distinct().Order())})";
+        return Filter("drop", [Service, TargetLabels.Endpoint], regex);
     }
 
     /// <summary>Sets a label to a literal text. In a replacement, <c>$</c> would begin a group.</summary>
@@ -46,6 +66,16 @@ internal static class Relabel
 
     public static MapValue Copy(string from, string to) =>
         MapValue.InOrder(("source_labels", ListValue.From([from])), ("target_label", to));
+
+    private static MapValue Filter(string action, string[] labels, string regex) =>
+        MapValue.InOrder(("source_labels", ListValue.From(labels)), ("regex", regex), ("action", action));
+
+    private static MapValue CopyMeta(string keys, string prefix) =>
+        MapValue.InOrder(
+            ("regex", $"{TargetLabels.ServiceMeta}({keys})"),
+            ("replacement", prefix + "$1"),
+            ("action", "labelmap")
+        );
 
     private static string Escape(string literal)
     {

@@ -27,6 +27,9 @@ internal sealed record ScrapeConfig(string Name, IReadOnlyList<(string Key, Valu
     /// <summary>The generated relabel rules.</summary>
     public IReadOnlyList<Value> RelabelRules { get; init; } = [];
 
+    /// <summary>The generated relabel rules that follow the author's.</summary>
+    public IReadOnlyList<Value> FinalRules { get; init; } = [];
+
     /// <summary>The job in the inventory's <c>jobs</c>. Null if ConsulGen adds the job by itself.</summary>
     public ScrapeJob? Source { get; init; }
 
@@ -60,6 +63,7 @@ internal sealed record ScrapeConfig(string Name, IReadOnlyList<(string Key, Valu
             .. RelabelRules,
             Relabel.Set("job", JobLabel),
             .. Source?.RelabelRules ?? [],
+            .. FinalRules,
             // This rule is the last one, so that no rule of the author removes the label.
             Relabel.Set(Monitoring.ClusterLabel, monitoring.Cluster),
         ];

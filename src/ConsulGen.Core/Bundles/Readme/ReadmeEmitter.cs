@@ -189,7 +189,7 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
 
     /// <summary>Prometheus's CA file, if it also needs the roots of the mesh.</summary>
     public string? MeshRootsFile =>
-        topology.Monitoring is { } monitoring && ScrapeTls.NeedsRoots(topology.Agents)
+        topology.Monitoring is { } monitoring && ScrapeTls.NeedsRoots(topology)
             ? ScrapeTls.Ca(monitoring, topology.Agents)
             : null;
 

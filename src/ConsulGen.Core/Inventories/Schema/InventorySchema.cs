@@ -38,6 +38,23 @@ public sealed class InventorySchema
             ? text as string
             : null;
 
+    /// <summary>The <c>default</c> of a key, such as <c>prometheus.jobs.NAME.consul_labels</c>.</summary>
+    /// <exception cref="KeyNotFoundException">The schema has no such key, or no default for it.</exception>
+    public static JsonElement DefaultOf(string path)
+    {
+        var schema = File;
+        foreach (var key in path.Split('.'))
+        {
+            if (schema.TryGetProperty("$ref", out var reference))
+                schema = File.GetProperty("definitions").GetProperty(NameOf(reference));
+            schema = key == SchemaPlace.AnyName
+                ? schema.GetProperty("additionalProperties")
+                : schema.GetProperty("properties").GetProperty(key);
+        }
+
+        return schema.GetProperty("x-default");
+    }
+
     private JsonSchema Read(JsonElement json)
     {
         if (json.TryGetProperty("$ref", out var reference))

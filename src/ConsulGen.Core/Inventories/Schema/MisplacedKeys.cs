@@ -73,9 +73,14 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         ),
         (
             "relabel_configs",
-            "filter node_meta meta service services tags",
-            "A job selects services by its `tag`. To select fewer, add a step to `relabel_configs`, such as "
+            "filter node_meta meta",
+            "A job selects by `services` and `tags`. To select fewer, add a step to `relabel_configs`, such as "
                 + "`{ action: keep, source_labels: [__meta_consul_metadata_rack], regex: r1 }` for node metadata."
+        ),
+        (
+            "consul_labels",
+            "sd_configs",
+            "ConsulGen writes the discovery. Move its `services` and `tags` to the job, and remove the rest."
         ),
     ];
 

@@ -134,7 +134,7 @@ public sealed class Connections
     }
 
     private static string? FindScrapedPort(Agent agent, Monitoring? monitoring) =>
-        monitoring is { ScrapeAgents: true } && agent.Address.Length > 0 ? MetricsPort.Find(agent) : null;
+        monitoring?.Scrapes(agent) is true && agent.Address.Length > 0 ? MetricsPort.Find(agent) : null;
 
     private IEnumerable<OpenPort> ListOpenPorts(Agent agent)
     {

@@ -76,11 +76,15 @@ internal static class ScrapeTls
     }
 
     /// <summary>
-    /// Whether some agents have certificates from <c>auto_encrypt</c>. Prometheus also needs the roots of the mesh's CA
-    /// then.
+    /// Whether Prometheus connects to agents with certificates from <c>auto_encrypt</c>. It also needs the roots of the
+    /// mesh's CA then.
     /// </summary>
-    public static bool NeedsRoots(IEnumerable<Agent> asked) =>
-        Encrypted(asked).Any(a => a.Tls.GetsCertificate && !a.Tls.HasCertificate(TlsSettings.Https));
+    public static bool NeedsRoots(Topology topology)
+    {
+        ConnectionPurpose[] purposes = [ConnectionPurpose.Scrape, ConnectionPurpose.Discovery];
+        var asked = purposes.SelectMany(purpose => Connections.Find(topology, purpose), (_, c) => c.Agent);
+        return Encrypted(asked).Any(a => a.Tls.GetsCertificate && !a.Tls.HasCertificate(TlsSettings.Https));
+    }
 
     private static IEnumerable<Agent> Encrypted(IEnumerable<Agent> asked) =>
         asked.Where(a => MetricsPort.Find(a) == "https");

@@ -85,6 +85,19 @@ public sealed class Catalog
             || _topology.Effects.Rights.CanRegister(service);
     }
 
+    /// <summary>
+    /// Whether a selector can find an instance that the inventory lacks. An author who selects all services, or a name
+    /// that the inventory doesn't declare, expects that programs register their own.
+    /// </summary>
+    public bool MayHaveUndeclaredMatch(string datacenter, ServiceSelector selector)
+    {
+        if (selector.Services.IsEmpty)
+            return selector.SelectsAll || MayHaveUndeclared(datacenter, service: null);
+        return selector.Services.Items.Any(name =>
+            !Names.Contains(name, selector.NameComparer) || MayHaveUndeclared(datacenter, name)
+        );
+    }
+
     private static IEnumerable<ServiceInstance> ListDefined(Datacenter datacenter)
     {
         foreach (var server in datacenter.Servers)

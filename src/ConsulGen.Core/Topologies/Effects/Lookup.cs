@@ -101,8 +101,8 @@ public enum TargetKind
     Mesh,
     Query,
 
-    /// <summary>All services with a tag.</summary>
-    Tag,
+    /// <summary>All services that a <see cref="ServiceSelector"/> selects.</summary>
+    Search,
 
     /// <summary>One key, or all keys with a prefix.</summary>
     Key,
@@ -114,7 +114,10 @@ public enum TargetKind
 public sealed record LookupTarget(TargetKind Kind, string Name, string Datacenter)
 {
     /// <summary>An instance must have all of them. Only a watch can ask for more than one.</summary>
-    public TagSet Tags { get; init; } = TagSet.Empty;
+    public NameSet Tags { get; init; } = NameSet.Empty;
+
+    /// <summary>Null unless it is a <see cref="TargetKind.Search"/>, which has no name.</summary>
+    public ServiceSelector? Selector { get; private init; }
 
     /// <summary>Whether it asks for all keys that start with its name.</summary>
     public bool IsPrefix { get; init; }
@@ -133,6 +136,9 @@ public sealed record LookupTarget(TargetKind Kind, string Name, string Datacente
             return false;
         return IsPrefix ? pair.Key.StartsWith(Name, StringComparison.Ordinal) : pair.Key == Name;
     }
+
+    internal static LookupTarget FromSelector(ServiceSelector selector, string datacenter) =>
+        new(TargetKind.Search, "", datacenter) { Selector = selector };
 
     internal static LookupTarget FromMesh(MeshTarget end) =>
         end.IsQuery
@@ -166,7 +172,7 @@ public sealed record LookupTarget(TargetKind Kind, string Name, string Datacente
         var kind = Enum.Parse<TargetKind>(labels[marker], ignoreCase: true);
         // The form of RFC 2782 is _NAME._TAG, where _tcp stands for no tag.
         if (labels[..marker] is [['_', .. var service], ['_', .. var tag]])
-            return new LookupTarget(kind, service, datacenter) { Tags = tag == "tcp" ? TagSet.Empty : new([tag]) };
+            return new LookupTarget(kind, service, datacenter) { Tags = tag == "tcp" ? NameSet.Empty : new([tag]) };
         return Parse(kind, string.Join('.', labels[..marker]), datacenter);
     }
 
@@ -181,7 +187,7 @@ public sealed record LookupTarget(TargetKind Kind, string Name, string Datacente
         {
             TargetKind.Mesh when Subset != "" => $"the subset `{Subset.Truncate()}` of `{name}`",
             TargetKind.Mesh => $"the upstream `{name}`{peer}",
-            TargetKind.Tag => $"the search for the tag `{name}`",
+            TargetKind.Search => $"the search for {Selector}",
             TargetKind.Key => $"a request for the key `{name}`",
             TargetKind.Service when viaApi => $"a request for the service `{name}`",
             TargetKind.Query when viaApi => $"a request for the prepared query `{name}`",
@@ -189,21 +195,27 @@ public sealed record LookupTarget(TargetKind Kind, string Name, string Datacente
         };
     }
 
-    /// <summary>The name after its tags, such as <c>primary.db</c>.</summary>
-    public string FullName => string.Join('.', [.. Tags.Items, Name]);
+    /// <summary>The name after its tags, such as <c>primary.db</c>. For a search, what it selects.</summary>
+    public string FullName => Selector?.ToString() ?? string.Join('.', [.. Tags.Items, Name]);
 }
 
-/// <summary>Tags without an order. Two sets are equal if they have the same tags.</summary>
-public sealed record TagSet
+/// <summary>Names or tags without an order. Two sets are equal if they have the same items.</summary>
+public sealed record NameSet
 {
-    public TagSet(IEnumerable<string> tags) =>
-        Items = [.. tags.Where(tag => tag != "").Distinct().Order(StringComparer.Ordinal)];
+    public NameSet(IEnumerable<string> names) =>
+        Items = [.. names.Where(name => name != "").Distinct().Order(StringComparer.Ordinal)];
 
-    public static TagSet Empty { get; } = new([]);
+    public static NameSet Empty { get; } = new([]);
 
     public ImmutableArray<string> Items { get; }
 
-    public bool Equals(TagSet? other) => other is not null && Items.SequenceEqual(other.Items);
+    public bool IsEmpty => Items.IsEmpty;
+
+    /// <summary>Such as "the tags `a` and `b`", for the noun "tag".</summary>
+    public string Describe(string noun) =>
+        $"the {noun}{(Items.Length > 1 ? "s" : "")} {Sentences.List(Items.Select(item => $"`{item.Truncate()}`"))}";
+
+    public bool Equals(NameSet? other) => other is not null && Items.SequenceEqual(other.Items);
 
     public override int GetHashCode() => HashCode.Combine(Items.FirstOrDefault());
 

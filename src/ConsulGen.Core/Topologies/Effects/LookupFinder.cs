@@ -51,8 +51,9 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
         foreach (var query in topology.PreparedQueries.Where(query => query.Datacenter == datacenter.Name))
         {
             var user = new ConsulUser(UserKind.Query, query.Name);
+            var target = new LookupTarget(TargetKind.Query, query.Name, datacenter.Name);
             if (!query.Definition.HasPlaceholders && query.Definition["service"] is { } service)
-                Add(Create(LookupKind.Query, user, TargetKind.Query, query.Name, service.Span));
+                Add(new Lookup(LookupKind.Query, user, datacenter.Name, target, service.Span));
         }
     }
 
@@ -226,9 +227,10 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
         foreach (var hosts in items)
         {
             var (app, span, item) = hosts.Key;
-            var kind = item.Key == "tag" ? TargetKind.Tag : TargetKind.Service;
-            var lookup = Create(LookupKind.Preset, new(UserKind.App, app), kind, $"{item.Value}", span);
-            Add(lookup with { Hosts = [.. hosts] });
+            var target = item.Key == "tag"
+                ? LookupTarget.FromSelector(new(NameSet.Empty, new NameSet([$"{item.Value}"])), datacenter.Name)
+                : new LookupTarget(TargetKind.Service, $"{item.Value}", datacenter.Name);
+            Add(new(LookupKind.Preset, new(UserKind.App, app), datacenter.Name, target, span) { Hosts = [.. hosts] });
         }
     }
 
@@ -237,7 +239,8 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
         foreach (var job in topology.Monitoring?.Jobs ?? [])
         {
             var user = new ConsulUser(UserKind.ScrapeJob, job.Name);
-            var lookup = Create(LookupKind.ScrapeJob, user, TargetKind.Tag, job.Tag, job.Span);
+            var target = LookupTarget.FromSelector(job.Selector, datacenter.Name);
+            var lookup = new Lookup(LookupKind.ScrapeJob, user, datacenter.Name, target, job.Span);
             _lookups.Add(lookup with { Answer = resolver.ResolveJob(job, datacenter) });
         }
     }
@@ -294,9 +297,6 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
             return new LookupTarget(TargetKind.Service, name, place) { Tags = new(watch["tag"]?.Texts() ?? []) };
         return new LookupTarget(TargetKind.Key, name.TrimStart('/'), place) { IsPrefix = watch["key"] is null };
     }
-
-    private Lookup Create(LookupKind kind, ConsulUser user, TargetKind targetKind, string name, SourceSpan span) =>
-        new(kind, user, datacenter.Name, new LookupTarget(targetKind, name, datacenter.Name), span);
 
     /// <param name="holder">Null if the user can read everything, or if the inventory doesn't show its token.</param>
     private void Add(Lookup lookup, TokenHolder? holder = null)

@@ -41,21 +41,24 @@ public sealed class LookupResolver(Topology topology, params ImmutableArray<Topo
     public LookupResult Resolve(LookupTarget target, string origin, Authorizer? rights = null) =>
         _answers.GetOrAdd((target, origin, rights), _ => ResolveUncached(target, origin, rights));
 
-    /// <summary>The instances with a job's tag that its relabel rules keep.</summary>
+    /// <summary>The instances that a job selects, and that its relabel rules keep.</summary>
     internal LookupResult ResolveJob(ScrapeJob job, Datacenter datacenter)
     {
-        var tagged = Resolve(new LookupTarget(TargetKind.Tag, job.Tag, datacenter.Name), datacenter.Name, rights: null);
-        if (tagged.Outcome != Outcome.Found)
-            return tagged;
-        var keeps = TargetFilter.Create(job);
-        var kept = tagged.Instances.ToLookup(instance => keeps(instance));
+        var selected = Resolve(LookupTarget.FromSelector(job.Selector, datacenter.Name), datacenter.Name);
+        var instances = selected.Instances.ToList();
+        // A job for all services scrapes the servers if its rules give them another port.
+        if (job is { Selector.SelectsAll: true, SetsAddress: true })
+            instances.AddRange(Catalog.Find(datacenter.Name, Catalog.ServerService));
+        if (instances.Count == 0)
+            return selected;
+        var kept = instances.ToLookup(new Relabeler(job).Keeps);
         if (kept.Contains(null))
             return new LookupResult(Outcome.Unknown) { Instances = [.. kept[true], .. kept[null]] };
         if (kept.Contains(true))
             return new LookupResult(Outcome.Found) { Instances = [.. kept[true]] };
-        var isInDoubt = Catalog.MayHaveUndeclared(datacenter.Name, service: null);
+        var isInDoubt = Catalog.MayHaveUndeclaredMatch(datacenter.Name, job.Selector);
         var outcome = isInDoubt ? Outcome.OutsideInventory : Outcome.NoMatch;
-        return new LookupResult(outcome, "the job's `relabel_configs` drop each service with this tag");
+        return new LookupResult(outcome, "the job's `relabel_configs` drop each service that it selects");
     }
 
     private MeshEntries EntriesIn(string datacenter)
@@ -73,7 +76,7 @@ public sealed class LookupResolver(Topology topology, params ImmutableArray<Topo
         return target.Kind switch
         {
             TargetKind.Query => ResolveQuery(target, datacenter, rights),
-            TargetKind.Tag => ResolveTag(target.Name, datacenter),
+            TargetKind.Search => ResolveSelector(target.Selector!, datacenter.Name),
             TargetKind.Key => ResolveKey(target, datacenter, rights),
             TargetKind.Node => ResolveNode(target.Name, datacenter),
             _ => Search(target, origin, SelectTags(target.Tags), rights),
@@ -144,15 +147,28 @@ public sealed class LookupResolver(Topology topology, params ImmutableArray<Topo
                 : local with { Datacenter = target.Text("datacenter") };
     }
 
-    private LookupResult ResolveTag(string tag, Datacenter datacenter)
+    private LookupResult ResolveSelector(ServiceSelector selector, string datacenter)
     {
-        var all = Catalog.ListServices(datacenter.Name).SelectMany(instances => instances);
-        var matches = all.Where(IsRegistered).ToLookup(instance => instance.HasTag(tag, StringComparer.Ordinal));
+        var names = selector.Services;
+        var candidates = names.IsEmpty
+            ? Catalog.ListServices(datacenter).SelectMany(instances => instances)
+            : names.Items.Distinct(IgnoreCase).SelectMany(name => Catalog.Find(datacenter, name));
+        var matches = candidates.Where(IsRegistered).ToLookup(selector.Selects);
         if (matches.Contains(true))
             return new LookupResult(Outcome.Found) { Instances = [.. matches[true]] };
-        var isInDoubt = matches.Contains(null) || Catalog.MayHaveUndeclared(datacenter.Name, service: null);
-        var outcome = isInDoubt ? Outcome.OutsideInventory : Outcome.UndeclaredService;
-        return new LookupResult(outcome, "no service of the inventory has this tag");
+        var certainOutcome = names.IsEmpty ? Outcome.UndeclaredService : Outcome.NoMatch;
+        var isInDoubt = matches.Contains(null) || Catalog.MayHaveUndeclaredMatch(datacenter, selector);
+        return new LookupResult(isInDoubt ? Outcome.OutsideInventory : certainOutcome, DescribeMiss());
+
+        string DescribeMiss()
+        {
+            var tags = selector.Tags.Items.Length > 1 ? "all of these tags" : "this tag";
+            if (names.IsEmpty)
+                return selector.SelectsAll ? "the inventory has no service" : $"no service of the inventory has {tags}";
+            return matches[false].Any(instance => selector.Names(instance.Name))
+                ? $"no such instance has {tags}"
+                : $"the inventory has no instance of {names.Describe("service")}";
+        }
     }
 
     private LookupResult ResolveKey(LookupTarget target, Datacenter datacenter, Authorizer? rights)
@@ -323,10 +339,9 @@ public sealed class LookupResolver(Topology topology, params ImmutableArray<Topo
     private static bool CanReadAnyNode(Authorizer rights) =>
         rights.AllowsByDefault || rights.Grants.Allowing().Any(grant => grant.Kind == "node");
 
-    private static Selection SelectTags(TagSet tags)
+    private static Selection SelectTags(NameSet tags)
     {
-        var names = Sentences.List(tags.Items.Select(tag => $"`{tag.Truncate()}`"));
-        return new Selection(Test, tags.Items.Length > 1 ? $"has the tags {names}" : $"has the tag {names}");
+        return new Selection(Test, $"has {tags.Describe("tag")}");
 
         bool? Test(ServiceInstance instance)
         {

@@ -14,11 +14,17 @@ public static partial class TargetLabels
 
     public const string ServiceMeta = Prefix + "service_metadata_";
 
-    /// <summary>The start of the labels for a service's <c>meta</c>, in a job without <c>meta_labels</c>.</summary>
+    /// <summary>The host and port that Prometheus scrapes.</summary>
+    public const string Endpoint = "__address__";
+
+    /// <summary>The word in <c>consul_labels</c> for all keys of a service's <c>meta</c>.</summary>
+    public const string AllMeta = "meta";
+
+    /// <summary>The start of the labels that <see cref="AllMeta"/> stands for.</summary>
     internal const string CopiedMeta = "meta_";
 
-    /// <summary>The labels that the generated rules of each job copy. Nodes can have a role in node_meta.</summary>
-    internal static readonly ImmutableArray<(string From, string To)> Copies =
+    /// <summary>The other labels of <c>consul_labels</c>, with their sources.</summary>
+    private static readonly ImmutableArray<(string From, string To)> Copies =
     [
         (Prefix + "dc", "datacenter"),
         (Prefix + "node", "node"),
@@ -60,11 +66,40 @@ public static partial class TargetLabels
     /// <summary>Replaces what a label's name can't contain with underscores, as the discovery does for keys.</summary>
     public static string Sanitize(string key) => InvalidCharacter().Replace(key, "_");
 
+    /// <summary>The word in <c>consul_labels</c> that adds a label. Null if none does.</summary>
+    public static string? FindChoice(string label)
+    {
+        if (HasPrefix(label, CopiedMeta))
+            return AllMeta;
+        return Copies.Any(copy => copy.To == label) ? label : null;
+    }
+
+    /// <summary>The labels that a job's generated rules copy, except those for a service's <c>meta</c>.</summary>
+    internal static IEnumerable<(string From, string To)> ListCopies(ScrapeJob job) =>
+        Copies.Where(copy => job.ConsulLabels.Items.Contains(copy.To));
+
+    /// <summary>The names of the labels that a job's generated rules copy from Consul for an instance.</summary>
+    public static IEnumerable<string> ListCopied(ServiceInstance instance, ScrapeJob job)
+    {
+        var meta = job.CopiesAllMeta ? ListKeys(CopiedMeta, instance.Definition.Map("meta")) : job.MetaLabels;
+        return ListCopies(job).Select(copy => copy.To).Concat(meta);
+    }
+
+    /// <summary>The names of the discovered labels of an instance, as far as the inventory shows them.</summary>
+    internal static IEnumerable<string> ListDiscovered(ServiceInstance instance) =>
+        [
+            .. Fixed,
+            .. ListKeys(ServiceMeta, instance.Definition.Map("meta")),
+            .. ListKeys(NodeMeta, instance.Agent.Config.Map("node_meta")),
+        ];
+
     /// <summary>A label's value. Empty if the target lacks it, and null if the inventory doesn't show it.</summary>
     internal static string? FindValue(string label, ServiceInstance instance, ScrapeJob job)
     {
         if (label == "job")
             return job.Name;
+        if (label == Endpoint)
+            return FindEndpoint(instance, job);
         var source = FindSource(label, job);
         if (HasPrefix(source, NodeMeta))
             return FindNodeMeta(source[NodeMeta.Length..], instance);
@@ -81,6 +116,7 @@ public static partial class TargetLabels
             Prefix + "service" => instance.Name,
             Prefix + "service_address" when isDefinedByAgent => instance.Definition.Text("address") ?? "",
             Prefix + "service_id" when isDefinedByAgent => instance.Id,
+            Prefix + "service_port" when instance.Name == Catalog.ServerService => $"{agent.Ports["server"].Number}",
             Prefix + "service_port" => instance.Definition.Text("port"),
             Prefix + "tags" when isDefinedByAgent && !instance.HasUnknownTags => $",{string.Join(',', instance.Tags)},",
             ['_', '_', ..] => null,
@@ -91,15 +127,27 @@ public static partial class TargetLabels
         return value;
     }
 
+    private static string? FindEndpoint(ServiceInstance instance, ScrapeJob job)
+    {
+        var host = FindValue(Prefix + "service_address", instance, job);
+        if (host == "")
+            host = FindValue(Prefix + "address", instance, job);
+        var hasPort = int.TryParse(FindValue(Prefix + "service_port", instance, job), out var port);
+        return host is not null && hasPort ? Address.WithPort(host, port) : null;
+    }
+
+    private static IEnumerable<string> ListKeys(string prefix, MapValue meta) =>
+        meta.Entries.Select(entry => prefix + Sanitize(entry.Key));
+
     /// <summary>The discovered label that the generated rules copy to a label, or else the label itself.</summary>
     private static string FindSource(string label, ScrapeJob job)
     {
-        foreach (var (from, to) in Copies)
+        foreach (var (from, to) in ListCopies(job))
             if (to == label)
                 return from;
         if (job.MetaLabels.Contains(label))
             return ServiceMeta + label;
-        if (job.MetaLabels.IsEmpty && HasPrefix(label, CopiedMeta))
+        if (job.CopiesAllMeta && HasPrefix(label, CopiedMeta))
             return ServiceMeta + label[CopiedMeta.Length..];
         return label;
     }

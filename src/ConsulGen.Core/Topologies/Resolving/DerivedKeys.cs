@@ -96,7 +96,7 @@ internal sealed class DerivedKeys(
         if (member.IsServer && federation.Joins(declared) && WanJoin(member) is { } wanJoin)
             Add("retry_join_wan", wanJoin);
         Add("server", member.IsServer ? Server : Client);
-        if (_telemetry is not null)
+        if (_telemetry is not null && monitoring!.Scrapes(member.IsServer))
             Add("telemetry", _telemetry);
         return declared.IsEmpty ? MapValue.Sorted([.. _keys], Origin.Derived) : Merge.Maps([.. _keys], declared);
 
@@ -119,7 +119,7 @@ internal sealed class DerivedKeys(
 
     private ScalarValue Name(string datacenter) => _names.GetOrAdd(datacenter, ScalarValue.From);
 
-    private readonly MapValue? _telemetry = monitoring is { ScrapeAgents: true } ? Telemetry(monitoring) : null;
+    private readonly MapValue? _telemetry = monitoring is { ScrapesAgents: true } ? Telemetry(monitoring) : null;
 
     /// <summary>
     /// The settings for Prometheus. Without a retention time, /v1/agent/metrics responds with status 415. The time

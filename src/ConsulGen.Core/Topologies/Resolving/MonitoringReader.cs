@@ -17,6 +17,18 @@ internal static class MonitoringReader
         .. ProbeKind.All.Select(kind => kind.Job),
     ];
 
+    /// <summary>The keys of a job that Prometheus doesn't get as they are.</summary>
+    private static readonly string[] OwnJobKeys =
+    [
+        "consul_labels",
+        "meta_labels",
+        "metrics_path",
+        "scheme",
+        "scrape_interval",
+        "services",
+        "tags",
+    ];
+
     /// <param name="cluster">The inventory's name.</param>
     public static Monitoring? Read(MapValue? prometheus, string cluster, FindingBag findings)
     {
@@ -32,18 +44,19 @@ internal static class MonitoringReader
             );
         foreach (var job in prometheus.Map("jobs").Entries.Where(j => j.Key.Trim().Length == 0))
             findings.Add("invalid-name", job.KeySpan, "This scrape job has no name.", "Use a name as the key.");
-        if (prometheus.Flag("dashboard") is true && prometheus.Flag("scrape_agents") is not true)
+        var source = Merge.Prune(prometheus);
+        var scrapedAgents = ReadScrapedAgents(source);
+        if (prometheus.Flag("dashboard") is true && scrapedAgents == ScrapedAgents.None)
             findings.Add(
                 "missing-key",
                 prometheus["dashboard"]!.Span,
                 "The dashboard shows the metrics of the agents, but Prometheus doesn't scrape them.",
-                "Set `prometheus.scrape_agents` to `true`."
+                "Set `prometheus.scrape_agents` to `true` or `servers`."
             );
-        var source = Merge.Prune(prometheus);
         return new Monitoring(cluster)
         {
             Source = source,
-            ScrapeAgents = prometheus.Flag("scrape_agents") ?? false,
+            ScrapedAgents = scrapedAgents,
             Alerts = prometheus.Flag("alerts") ?? false,
             AlertsSpan = prometheus["alerts"]?.Span ?? SourceSpan.None,
             Dashboard = prometheus.Flag("dashboard") ?? false,
@@ -65,7 +78,7 @@ internal static class MonitoringReader
                 .. prometheus
                     .Map("jobs")
                     .Entries.Where(e => e.Value is MapValue)
-                    .Select(e => ReadJob(e, (MapValue)e.Value))
+                    .Select(e => ReadJob(e, Merge.Prune((MapValue)e.Value), findings))
                     .OfType<ScrapeJob>(),
             ],
         };
@@ -75,7 +88,7 @@ internal static class MonitoringReader
     public static Monitoring? AddDefaultToken(Monitoring? monitoring, IEnumerable<Agent> agents)
     {
         // Keep a `token_file` that the inventory sets. That includes null, which means no token.
-        if (monitoring is null or { TokenFileSpan.Exists: true } or { ScrapeAgents: false, Jobs.IsEmpty: true })
+        if (monitoring is null or { TokenFileSpan.Exists: true } or { ScrapesAgents: false, Jobs.IsEmpty: true })
             return monitoring;
         var withAcls = agents.Where(a => a.Acl.IsOn).ToList();
         if (withAcls.Count == 0 || !withAcls.TrueForAll(a => a.Version.Has(Feature.ChosenTokenSecrets)))
@@ -91,20 +104,57 @@ internal static class MonitoringReader
         || job.StartsWith("consul@", StringComparison.Ordinal)
         || job.StartsWith("consul-https@", StringComparison.Ordinal);
 
-    private static ScrapeJob? ReadJob(Entry entry, MapValue job)
+    private static ScrapedAgents ReadScrapedAgents(MapValue prometheus)
     {
-        // The schema check reports a job without a tag.
-        if (job.Text("tag") is not { } tag)
-            return null;
-        return new ScrapeJob(entry.Key, tag, entry.KeySpan)
+        var word = prometheus["scrape_agents"]?.Texts().FirstOrDefault()
+            ?? InventorySchema.DefaultOf("prometheus.scrape_agents").GetRawText();
+        // The schema check reports other words. They count as `true`, so that they cause no further findings.
+        return word switch
         {
+            "false" => ScrapedAgents.None,
+            "servers" => ScrapedAgents.Servers,
+            _ => ScrapedAgents.All,
+        };
+    }
+
+    private static ScrapeJob? ReadJob(Entry entry, MapValue job, FindingBag findings)
+    {
+        var selector = ServiceSelector.FromJob(job);
+        if (selector.SelectsAll && job["services"] is not ListValue)
+        {
+            if (!HasInvalidSelection(job))
+                findings.Add(
+                    "missing-key",
+                    entry.KeySpan,
+                    $"The scrape job `{entry.Key.Truncate()}` selects no services.",
+                    "Add `services: [web]` to select by name, `tags: [metrics]` to select by tag, or `services: []` "
+                        + "for all services. A job can have both names and tags."
+                );
+            return null;
+        }
+
+        var labels = job["consul_labels"]?.Texts() ?? ListDefaultLabels();
+        return new ScrapeJob(entry.Key, selector, entry.KeySpan)
+        {
+            ServiceNames = [.. job["services"].ListItems<ScalarValue>()],
+            ConsulLabels = new NameSet(labels),
             MetricsPath = job.Text("metrics_path"),
             Scheme = job.Text("scheme"),
             Interval = job.Text("scrape_interval"),
-            Settings = Merge.Prune(job).Without("meta_labels", "metrics_path", "scheme", "scrape_interval", "tag"),
+            Settings = job.Without(OwnJobKeys),
             MetaLabels = [.. job["meta_labels"].ListItems<ScalarValue>().Select(l => l.Text)],
         };
     }
+
+    /// <summary>Whether the schema check reports a selection with a misspelled key, or with a wrong value.</summary>
+    private static bool HasInvalidSelection(MapValue job) =>
+        job.Entries.Any(entry =>
+            KeySynonyms.Suggest(entry.Key, ["services", "tags"]) is not null
+            && entry.Value is not ListValue { Items.IsEmpty: true }
+        );
+
+    private static IEnumerable<string> ListDefaultLabels() =>
+        InventorySchema.DefaultOf("prometheus.jobs.NAME.consul_labels").EnumerateArray().Select(item => $"{item}");
 
     private static (string Certificate, string Key)? Client(MapValue prometheus, FindingBag findings)
     {

@@ -67,7 +67,12 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
         }
 
         if (topology.Monitoring is { TokenFile: not null } monitoring)
-            AddShared(AclPolicies.ForPrometheus(monitoring, topology.Pools.Any()));
+        {
+            // The job for backups also discovers a pool of servers.
+            var findsPools = topology.Pools.Any(pool => pool.IsServer || monitoring.Scrapes(pool));
+            AddShared(AclPolicies.ForPrometheus(monitoring, findsPools));
+        }
+
         if (domain.Agents.Any(a => a is { Pool: null, ActiveBackup.TokenFile: not null }))
             AddShared(AclPolicies.ForSnapshots());
         var definitions = topology.AclDefinitions;
@@ -286,7 +291,7 @@ internal static class AclPolicies
         new(
             Prometheus,
             "Read metrics and find services",
-            (monitoring.ScrapeAgents ? Rule("agent_prefix", "", "read") : "")
+            (monitoring.ScrapesAgents ? Rule("agent_prefix", "", "read") : "")
                 + (monitoring.Jobs.IsEmpty && !findsPools ? "" : ReadNodesAndServices)
         );
 

@@ -28,7 +28,7 @@ internal sealed class LookupFindsNothing : LintRule
             Outcome.NoMatch when lookup is { Kind: LookupKind.Use, Target.Name: Catalog.ServerService } =>
                 "Write the name without `.service.consul`, as `[TAG.]NAME[@DATACENTER]`.",
             Outcome.NoMatch when lookup.Kind == LookupKind.ScrapeJob =>
-                "Correct its `keep` and `drop` rules, or the values that they read.",
+                "Correct the job's `tags`, its `keep` and `drop` rules, or the values that they read.",
             Outcome.NoMatch =>
                 "Correct the look-up, or add an instance that fits. An app declares its own tags in `registers`.",
             Outcome.UndeclaredService when InventoryScope.RestrictsRegistration(topology) =>

@@ -11,7 +11,7 @@ internal sealed class AlertWithoutMetric : LintRule
     {
         if (topology.Monitoring is not { Alerts: true } monitoring)
             return;
-        if (!monitoring.ScrapeAgents)
+        if (!monitoring.ScrapesAgents)
         {
             report(
                 monitoring.AlertsSpan,
@@ -29,7 +29,7 @@ internal sealed class AlertWithoutMetric : LintRule
                     + $"ignores values that are older than 5 minutes.",
                 "Set `scrape_interval` to 1 minute or less."
             );
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctAgents.Where(monitoring.Scrapes))
         {
             var watch = agent.Config.Map("telemetry").Map("certificate");
             if (watch.Flag("enabled") is false)

@@ -11,11 +11,8 @@ internal sealed class DiscoveryExceedsConnections : LintRule
             return;
         foreach (var datacenter in topology.Datacenters)
         {
-            // One blocking query for each service with the tag, even if the job drops it, and one for the list.
             var instances = topology.Effects.Catalog.ListInstances(datacenter.Name);
-            var needed = monitoring.Jobs.Sum(job =>
-                1 + instances.Where(i => i.Tags.Contains(job.Tag)).DistinctBy(i => i.Name).Count()
-            );
+            var needed = monitoring.Jobs.Sum(job => CountQueries(job.Selector, instances));
             var exceeded = Connections
                 .Find(datacenter, monitoring, ConnectionPurpose.Discovery)
                 .FirstOrDefault(c => needed > c.Limit * CountAgents(c));
@@ -31,6 +28,14 @@ internal sealed class DiscoveryExceedsConnections : LintRule
                     + $"{datacenter.Name}."
             );
         }
+    }
+
+    /// <summary>One blocking query for each selected service, even if the job drops it, and one for the list.</summary>
+    private static int CountQueries(ServiceSelector selector, IEnumerable<ServiceInstance> instances)
+    {
+        var selected = instances.Where(instance => selector.Selects(instance) is true).DistinctBy(i => i.Name);
+        var services = selector.Services.IsEmpty ? selected.Count() : selector.Services.Items.Length;
+        return services + (selector.ReadsServiceList ? 1 : 0);
     }
 
     /// <summary>The number of agents that share the connections of one caller.</summary>

@@ -8,7 +8,7 @@ internal sealed class ScrapeUnreachableAgent : LintRule
     {
         if (topology.Monitoring is not { } monitoring)
             return;
-        foreach (var pool in topology.Pools.Where(p => monitoring.ScrapeAgents && !p.IsServer && p.Services.IsEmpty))
+        foreach (var pool in topology.Pools.Where(p => monitoring.Scrapes(p) && !p.IsServer && p.Services.IsEmpty))
             report(
                 pool.Span,
                 $"Prometheus can't find the machines of {pool.Name}, because it discovers only nodes with a service.",
@@ -17,10 +17,10 @@ internal sealed class ScrapeUnreachableAgent : LintRule
         // backend-on-loopback reports agents behind a load balancer.
         var asked = topology.Datacenters.SelectMany(d => monitoring.FindLocalAgents(d)).ToList();
         var local = Connections
-            .Find(topology, monitoring.ScrapeAgents ? ConnectionPurpose.Scrape : ConnectionPurpose.Discovery)
+            .Find(topology, monitoring.ScrapesAgents ? ConnectionPurpose.Scrape : ConnectionPurpose.Discovery)
             .Where(c => c is { Via: null, IsUnreachable: true } && ClientAddress.FindEmpty(c.Agent) is null)
             .Where(c => monitoring.LocalAddressOf(c.Agent, c.Port) is null)
-            .Where(c => monitoring.ScrapeAgents || !asked.Contains(c.Agent, ReferenceEqualityComparer.Instance))
+            .Where(c => monitoring.ScrapesAgents || !asked.Contains(c.Agent, ReferenceEqualityComparer.Instance))
             .ToList();
         if (local.Count == 0)
             return;
@@ -30,13 +30,13 @@ internal sealed class ScrapeUnreachableAgent : LintRule
         var needsHttps = name == "http" && first.Security.Tls is not null;
         report(
             Listening.SpanOf(first, name).SpanOr(first),
-            $"Prometheus can't {(monitoring.ScrapeAgents ? "scrape" : "discover services from")} "
+            $"Prometheus can't {(monitoring.ScrapesAgents ? "scrape" : "discover services from")} "
                 + $"{HostList.Summarize([.. local.Select(c => c.Agent)])}, because {name.ToUpperInvariant()} listens "
                 + $"on {Listening.Describe(first, name)}.",
             (needsHttps ? "Set `tls.https: true` and `agent.addresses.https`" : $"Set `agent.addresses.{name}`")
                 + " to `\"127.0.0.1 ${address}\"`. This opens the whole API to the network, so protect it with ACLs or "
                 + "a firewall."
-                + (monitoring.ScrapeAgents ? "" : $" You can also add `{name}` to a load balancer.")
+                + (monitoring.ScrapesAgents ? "" : $" You can also add `{name}` to a load balancer.")
         );
     }
 }

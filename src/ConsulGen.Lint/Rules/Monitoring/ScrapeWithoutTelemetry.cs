@@ -9,10 +9,10 @@ internal sealed class ScrapeWithoutTelemetry : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        if (topology.Monitoring is not { ScrapeAgents: true } monitoring)
+        if (topology.Monitoring is not { ScrapesAgents: true } monitoring)
             return;
         var interval = GoDuration.Seconds(monitoring.ScrapeInterval ?? "15s");
-        foreach (var agent in topology.DistinctConfigs)
+        foreach (var agent in topology.DistinctConfigs.Where(monitoring.Scrapes))
         {
             var retention = agent.Metrics.Retention;
             if (!agent.Metrics.AreForPrometheus)

@@ -6,7 +6,7 @@ internal sealed class ScrapeWithoutToken : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        if (topology.Monitoring is not { } monitoring || (monitoring.Jobs.IsEmpty && !monitoring.ScrapeAgents))
+        if (topology.Monitoring is not { } monitoring || (monitoring.Jobs.IsEmpty && !monitoring.ScrapesAgents))
             return;
         var domains = AclDomain.In(topology);
         if (ScrapeToken.IsUnknownToSome(monitoring, domains))

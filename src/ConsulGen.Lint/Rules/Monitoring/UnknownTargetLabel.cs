@@ -15,20 +15,28 @@ internal sealed partial class UnknownTargetLabel : LintRule
             {
                 var effect = rule.Text("action") == "keep" ? ", and the job can lose all its targets" : "";
                 foreach (var label in rule["source_labels"].ListItems<ScalarValue>())
-                    if (IsUnknown(label.Text) && !written.Contains(label.Text))
+                    if (!written.Contains(label.Text) && FindHelp(label.Text, job) is { } help)
                         report(
                             label.Span,
                             $"No target has the label `{label.Text.Truncate()}`, so this rule reads an empty "
                                 + $"value{effect}.",
-                            Suggest(label.Text)
+                            help
                         );
                 written.Add(rule.Text("target_label"));
             }
         }
     }
 
-    private static bool IsUnknown(string label) =>
-        label.StartsWith(TargetLabels.Prefix, StringComparison.Ordinal) && !TargetLabels.IsDiscovered(label);
+    /// <summary>Null if a target can have the label.</summary>
+    private static string? FindHelp(string label, ScrapeJob job)
+    {
+        if (label.StartsWith(TargetLabels.Prefix, StringComparison.Ordinal))
+            return TargetLabels.IsDiscovered(label) ? null : Suggest(label);
+        var mayBeCopied = job.MetaLabels.Contains(label) || job.RelabelRules.Any(r => r.Text("action") == "labelmap");
+        if (mayBeCopied || TargetLabels.FindChoice(label) is not { } choice || job.ConsulLabels.Items.Contains(choice))
+            return null;
+        return $"Add `{choice}` to `consul_labels`, or read a label that starts with `{TargetLabels.Prefix}`.";
+    }
 
     private static string Suggest(string label)
     {

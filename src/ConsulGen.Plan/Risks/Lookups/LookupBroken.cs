@@ -70,13 +70,21 @@ internal sealed class LookupBroken : LookupRisk
             _ when worst.Kind == LookupKind.KeyValue => $"names {name}, which would find nothing",
             TargetKind.Key => $"would lose the key {name}",
             TargetKind.Query => $"would get no answer from the prepared query {name}",
-            _ when worst.Kind == LookupKind.ScrapeJob => $"would have no target with the tag {name}",
-            TargetKind.Tag => $"would find no service with the tag {name}",
+            _ when worst.Kind == LookupKind.ScrapeJob => DescribeEmptyJob(worst.Target.Selector!),
+            TargetKind.Search => $"would find no service with {worst.Target.Selector}",
             _ when worst.Target.Subset != "" => $"would find no `{worst.Target.Subset.Truncate()}` of {name}",
             _ => $"would find no {name}",
         };
         return $"{user} {loss}{place}.";
     }
+
+    private static string DescribeEmptyJob(ServiceSelector selector) =>
+        selector switch
+        {
+            { SelectsAll: true } => "would have no target",
+            { Services.IsEmpty: true } => $"would have no target with {selector}",
+            _ => $"would have no target for {selector}",
+        };
 
     private static bool HasRunningReader(KvPair key, TopologyChange change) =>
         KeyReaders.FindDeclared(change, key).Any(reader => reader.Old is not null);

@@ -25,7 +25,8 @@ internal sealed class LookupDegraded : LookupRisk
             "prepared_queries.service",
             "prepared_queries.service_meta",
             "prepared_queries.tags",
-            "prometheus.jobs.tag",
+            "prometheus.jobs.services",
+            "prometheus.jobs.tags",
             "services.meta",
             "services.tags",
         ];
@@ -39,7 +40,8 @@ internal sealed class LookupDegraded : LookupRisk
             ["prepared_queries", ..] =>
                 difference.NewOwner is { HasPlaceholders: false } query && IsDeclared(query.Text("service"), change),
             ["config_entries", _, var field] => IsRoutingJudged(field, difference, change),
-            ["agent", "node_meta", ..] or ["services", "meta", ..] or ["prometheus", "jobs", "tag"] => true,
+            ["agent", "node_meta", ..] or ["services", "meta", ..] => true,
+            ["prometheus", ..] => !MayLoseUndeclaredTargets(difference, change),
             _ => false,
         };
 
@@ -47,8 +49,8 @@ internal sealed class LookupDegraded : LookupRisk
     {
         var old = lookup.Old!.Answer;
         var next = lookup.New.Answer;
-        if (lookup.New.Target.Kind == TargetKind.Tag)
-            return FindLostServices(lookup, change);
+        if (lookup.New.Target.Selector is { } selector)
+            return FindLostServices(lookup, selector, change);
         return FindFailover(old, next)
             ?? FindOtherSelection(lookup, change)
             ?? FindSecondLeader(old, next)
@@ -88,29 +90,44 @@ internal sealed class LookupDegraded : LookupRisk
             KeepsService(new EntryFields(split)) && split.Entries.All(value => value.Value is ScalarValue);
     }
 
-    private static Loss? FindLostServices(LookupChange lookup, TopologyChange change)
+    /// <summary>Whether a scrape job selects less than before, and can have targets that the inventory lacks.</summary>
+    private static bool MayLoseUndeclaredTargets(Difference difference, TopologyChange change)
+    {
+        if (difference is not { OldOwner: { } oldJob, NewOwner: { } newJob })
+            return false;
+        var old = ServiceSelector.FromJob(oldJob);
+        return !ServiceSelector.FromJob(newJob).Covers(old)
+            && change.Old.Datacenters.Any(d => change.Old.Effects.Catalog.MayHaveUndeclaredMatch(d.Name, old));
+    }
+
+    private static Loss? FindLostServices(LookupChange lookup, ServiceSelector selector, TopologyChange change)
     {
         var remaining = lookup.New.Answer.Instances.ToLookup(instance => instance.Name, InstanceKey.From);
         var lost = new List<string>();
         var isDroppedByJob = false;
+        var losesName = false;
         foreach (var service in lookup.Old!.Answer.Instances.GroupBy(instance => instance.Name))
         {
             var successors = service.Select(change.Pairs.FindSuccessor).OfType<ServiceInstance>();
             var untagged = successors.Select(InstanceKey.From).Except(remaining[service.Key]).Select(key => key.Host);
-            // Other rules report a service that is removed, or that may no longer register.
-            if (successors.All(instance => change.New.Effects.Rights.DeniesRegistration(instance)))
+            var isGone = successors.All(instance => change.New.Effects.Rights.DeniesRegistration(instance));
+            // Other rules report a service that is removed or may no longer register, but not that a job names it.
+            if (isGone && !selector.Names(service.Key))
                 continue;
-            var tagged = successors.Where(instance => instance.Tags.Contains(lookup.New.Target.Name));
-            isDroppedByJob |= tagged.Select(InstanceKey.From).Except(remaining[service.Key]).Any();
+            var selected = successors.Where(instance => selector.Selects(instance) is true);
+            isDroppedByJob |= selected.Select(InstanceKey.From).Except(remaining[service.Key]).Any();
+            losesName |= !remaining.Contains(service.Key) && !successors.Any(next => selector.Accepts(next.Name));
             if (!remaining.Contains(service.Key))
                 lost.Add($"`{service.Key.Truncate()}`");
             else if (untagged.Any())
                 lost.Add($"`{service.Key.Truncate()}` on {HostNames.Short(untagged)}");
         }
 
-        var help = isDroppedByJob
-            ? "Check the `keep` and `drop` rules of the job, and the values that they read."
-            : "Keep the tag on each service that stays. A list of tags replaces an inherited one.";
+        var help = "Keep the tag on each service that stays. A list of tags replaces an inherited one.";
+        if (losesName)
+            help = "List each service in the job's `services`, under the name that it has after this change.";
+        if (isDroppedByJob)
+            help = "Check the `keep` and `drop` rules of the job, and the values that they read.";
         return lost.Count == 0 ? null : new Loss($"no longer finds {Sentences.List(lost)}", help);
     }
 

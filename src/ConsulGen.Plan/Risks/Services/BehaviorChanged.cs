@@ -203,6 +203,9 @@ internal sealed class BehaviorChanged : RiskRule
                 // The rule lookup-broken already reports the hosts whose declared look-ups lose DNS.
                 if (loss.Keys is ["dns_forward"])
                     agents.RemoveAll(agent => change.Pairs.LosesDns(agent.Agent));
+                // The rule monitoring-removed reports the end of metrics, which matters more than their names.
+                if (loss.Keys is ["telemetry.disable_hostname", ..])
+                    agents.RemoveAll(agent => MonitoringRemoved.EndsScraping(change, agent));
                 if (agents is [var first, ..])
                     report(
                         Severity.Warning,

@@ -7,4 +7,4 @@ datacenters:
     clients:
       agent: { retry_join: [10.9.9.9] }
       hosts: { "c[1:2]": { address: "10.0.1.[1:2]" } }
-prometheus: { scrape_agents: true, jobs: { web: { tag: web } } }
+prometheus: { scrape_agents: true, jobs: { web: { tags: [web] } } }

@@ -17,4 +17,4 @@ datacenters:
       hosts:
         lb1: { address: 10.0.0.10 }
         lb2: { address: 10.0.0.11 }
-prometheus: { scrape_agents: true, jobs: { web: { tag: web } } }
+prometheus: { scrape_agents: true, jobs: { web: { tags: [web] } } }

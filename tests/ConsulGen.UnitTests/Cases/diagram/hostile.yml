@@ -18,4 +18,4 @@ datacenters:
       listeners: { servers: [server] }
       hosts:
         lb: { address: 10.0.0.9, zone: "ﬂ°°60¶ß" }
-prometheus: { scrape_agents: true, jobs: { "\"|x": { tag: "a\"" } } }
+prometheus: { scrape_agents: true, jobs: { "\"|x": { tags: ["a\""] } } }

@@ -21,4 +21,4 @@ datacenters:
       hosts: { "lb[1:6]": { address: "10.0.100.[1:6]", port_offset: 1000 } }
 prometheus:
   scrape_agents: true
-  jobs: { a: { tag: a }, b: { tag: b } }
+  jobs: { a: { tags: [a] }, b: { tags: [b] } }

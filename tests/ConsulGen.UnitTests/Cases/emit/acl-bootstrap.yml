@@ -35,4 +35,4 @@ datacenters:
     servers:
       hosts:
         "two[1:3]": { address: "10.0.1.[1:3]" }
-prometheus: { jobs: { web: { tag: www } }, token_file: /etc/prometheus/consul.token }
+prometheus: { jobs: { web: { tags: [www] } }, token_file: /etc/prometheus/consul.token }

@@ -125,4 +125,4 @@ prometheus:
   scrape_agents: true
   alerts: true
   dashboard: true
-  jobs: { exits: { tag: metrics } }
+  jobs: { exits: { tags: [metrics] } }

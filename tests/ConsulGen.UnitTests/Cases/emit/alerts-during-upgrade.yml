@@ -26,7 +26,7 @@ prometheus:
   alerts: true
   scrape_interval: 20s
   jobs:
-    "node-$1": { tag: node }
-    renamed: { tag: node, relabel_configs: [{ target_label: job, replacement: machines }] }
-    labeled: { tag: node, relabel_configs: [{ target_label: team, replacement: ops }] }
+    "node-$1": { tags: [node] }
+    renamed: { tags: [node], relabel_configs: [{ target_label: job, replacement: machines }] }
+    labeled: { tags: [node], relabel_configs: [{ target_label: team, replacement: ops }] }
 lint: { ignore: { single-server: a short snapshot, api-without-acl: another topic, versions-too-far-apart: the topic, known-bad-release: the same } }

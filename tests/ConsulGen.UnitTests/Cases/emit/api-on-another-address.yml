@@ -24,5 +24,5 @@ datacenters:
       hosts:
         t1: { address: 10.1.0.1 }
         "t[2:3]": { address: "10.1.0.[2:3]", agent: { client_addr: 127.0.0.1 } }
-prometheus: { address: 10.0.9.1, jobs: { node: { tag: metrics } } }
+prometheus: { address: 10.0.9.1, jobs: { node: { tags: [metrics] } } }
 lint: { ignore: { undeclared-service: no instance is needed here, api-without-acl: not what this case is about } }

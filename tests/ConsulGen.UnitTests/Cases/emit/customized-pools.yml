@@ -83,4 +83,4 @@ prometheus:
   address: 10.9.0.91
   scrape_agents: true
   alerts: true
-  jobs: { storefront: { tag: metrics } }
+  jobs: { storefront: { tags: [metrics] } }

@@ -13,5 +13,5 @@ datacenters:
       hosts:
         c1: { address: 10.0.1.1, services: { web: { port: 80, tags: [metrics] } } }
         c2: { address: 10.0.1.2, consul: { service_manager: supervisor, config_format: json } }
-prometheus: { scrape_agents: true, jobs: { web: { tag: metrics } } }
+prometheus: { scrape_agents: true, jobs: { web: { tags: [metrics] } } }
 lint: { ignore: { api-without-acl: the topic } }

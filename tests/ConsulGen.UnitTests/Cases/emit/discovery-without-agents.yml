@@ -5,7 +5,7 @@ agent: { client_addr: 0.0.0.0 }
 datacenters:
   a: { servers: { hosts: { a1: { address: 10.0.0.1 } } } }
   b: { load_balancers: { listeners: { servers: [http] }, hosts: { lb: { address: 10.1.0.1 } } } }
-prometheus: { jobs: { web: { tag: web } } }
+prometheus: { jobs: { web: { tags: [web] } } }
 lint:
   ignore:
     api-without-acl: another topic

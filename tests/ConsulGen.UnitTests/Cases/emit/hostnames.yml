@@ -103,4 +103,4 @@ prometheus:
   scrape_agents: true
   blackbox: probes.example.org:9117
   alerts: true
-  jobs: { carts: { tag: metrics } }
+  jobs: { carts: { tags: [metrics] } }

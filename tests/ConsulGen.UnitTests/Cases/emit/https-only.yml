@@ -8,5 +8,5 @@ prometheus:
   token_file: /etc/prometheus/consul.token
   scrape_interval: 30s
   jobs:
-    web: { tag: "web.v1+x", metrics_path: "/m?format=prometheus&name%5B%5D=a+b&name[]=c&all", scheme: https, scrape_interval: 5s, meta_labels: [team] }
+    web: { tags: ["web.v1+x"], metrics_path: "/m?format=prometheus&name%5B%5D=a+b&name[]=c&all", scheme: https, scrape_interval: 5s, meta_labels: [team] }
 lint: { ignore: { undeclared-service: no instance is needed here } }

@@ -136,4 +136,4 @@ prometheus:
   blackbox: "[fd00:9::92]:9116"
   alerts: true
   dashboard: true
-  jobs: { storefront: { tag: metrics, metrics_path: "/stats?unit=ms" } }
+  jobs: { storefront: { tags: [metrics], metrics_path: "/stats?unit=ms" } }

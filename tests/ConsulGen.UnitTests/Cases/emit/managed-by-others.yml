@@ -27,4 +27,4 @@ datacenters:
         lb1: { address: 10.0.0.21 }
         lb2: { address: 10.0.0.22, managed: false }
 lint: { ignore: { connection-limit-behind-proxy: few come through it } }
-prometheus: { jobs: { web: { tag: www } }, token_file: /etc/prometheus/consul.token }
+prometheus: { jobs: { web: { tags: [www] } }, token_file: /etc/prometheus/consul.token }

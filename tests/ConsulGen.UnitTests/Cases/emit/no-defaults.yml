@@ -97,4 +97,4 @@ prometheus:
     external_labels: { site: lab }
     query_log_file: /var/log/queries.log
   jobs:
-    storefront: { tag: metrics.v2, scheme: https, metrics_path: /stats, scrape_interval: 8s, meta_labels: [team, app] }
+    storefront: { services: [shop], tags: [metrics.v2], consul_labels: [node, service], scheme: https, metrics_path: /stats, scrape_interval: 8s, meta_labels: [team, app] }

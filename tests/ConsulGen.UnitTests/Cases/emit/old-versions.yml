@@ -95,4 +95,4 @@ prometheus:
   scrape_agents: true
   alerts: true
   dashboard: true
-  jobs: { storefront: { tag: metrics } }
+  jobs: { storefront: { tags: [metrics] } }

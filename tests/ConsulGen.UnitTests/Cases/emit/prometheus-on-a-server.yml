@@ -6,7 +6,7 @@ acl: true
 backup: true
 systemd: { Service: { Environment: ['GOGC=50 "TMPDIR=/srv/consul-tmp"'] } }
 apps: { patroni: { scope: pg, register_service: false } }
-prometheus: { address: 10.0.0.1, scrape_agents: true, jobs: { exporters: { tag: exporter } } }
+prometheus: { address: 10.0.0.1, scrape_agents: true, jobs: { exporters: { tags: [exporter] } } }
 lint: { ignore: { lookup-finds-nothing: no instance is needed here, single-server: short } }
 datacenters:
   dc1:

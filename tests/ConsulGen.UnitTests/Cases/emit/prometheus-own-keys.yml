@@ -20,9 +20,9 @@ prometheus:
       authorization: { credentials_file: /etc/prometheus/metrics.token }
       queue_config: { max_shards: 10 }
   jobs:
-    fast: { tag: fast, scrape_interval: 5s }
+    fast: { tags: [fast], scrape_interval: 5s }
     web:
-      tag: web
+      tags: [web]
       metrics_path: /metrics?format=text
       params: { module: [a] }
       sample_limit: 5000

@@ -94,4 +94,4 @@ prometheus:
   cert_file: /etc/watcher/own.pem
   key_file: /etc/watcher/own.key
   alerts: true
-  jobs: { lobbies: { tag: metrics } }
+  jobs: { lobbies: { tags: [metrics] } }

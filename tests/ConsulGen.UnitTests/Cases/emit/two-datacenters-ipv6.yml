@@ -16,5 +16,5 @@ datacenters:
       listeners: { servers: [http, dns] }
       hosts:
         lb: { address: "fd00::10" }
-prometheus: { jobs: { web: { tag: web } } }
+prometheus: { jobs: { web: { tags: [web] } } }
 lint: { ignore: { undeclared-service: no instance is needed here, api-without-acl: not what this case is about, ip-versions-differ: a gateway translates, connection-limit-behind-proxy: nobody connects, scrape-unreachable-agent: a proxy on the host } }

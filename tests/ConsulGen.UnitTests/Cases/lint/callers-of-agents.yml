@@ -1,6 +1,6 @@
 # Programs of the bundle that connect to agents, directly or through a load balancer.
 consul: { version: 1.21.4 }
-prometheus: { jobs: { apps: { tag: metrics } } }
+prometheus: { jobs: { apps: { tags: [metrics] } } }
 agent: { client_addr: 0.0.0.0, primary_datacenter: dc1, acl: { enabled: true, default_policy: deny, enable_token_persistence: true } }
 datacenters:
   dc1:

@@ -68,14 +68,15 @@ internal sealed class Panels(Topology topology)
                 select (datacenter.Name, datacenter.Servers.Sum(server => server.Pool?.Size ?? 1)),
             ],
         };
-        yield return Number(
-            "Clients",
-            "Clients that Prometheus can reach.",
-            $"sum by (datacenter) (up{{{Agents}, role=\"client\"}}) or {ZeroForEachDatacenter(isServer: false)}"
-        ) with
-        {
-            Color = "text",
-        };
+        if (_monitoring.ScrapedAgents == ScrapedAgents.All)
+            yield return Number(
+                "Clients",
+                "Clients that Prometheus can reach.",
+                $"sum by (datacenter) (up{{{Agents}, role=\"client\"}}) or {ZeroForEachDatacenter(isServer: false)}"
+            ) with
+            {
+                Color = "text",
+            };
 
         // `>= 0` removes NaN, which some releases report while they have no value.
         string OnLeader(string metric) =>
@@ -206,7 +207,9 @@ internal sealed class Panels(Topology topology)
                 new Query(UsageQuery("services"), "{{datacenter}} services"),
                 new Query(UsageQuery("service_instances"), "{{datacenter}} instances")
             );
-        var services = $"{Matchers.ForCluster(_monitoring)}, {Selected}, service!=\"\"";
+        // A job's `consul_labels` can lack `datacenter` and `service`. The empty alternative matches a missing label.
+        var services = $"{Matchers.ForCluster(_monitoring)}, datacenter=~\"$datacenter|\", "
+            + $"job!~\"{Monitoring.AgentJob}|{Monitoring.BackupJob}\"";
         yield return new Panel(
             "Reachable targets",
             "short",
