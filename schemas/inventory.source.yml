@@ -247,6 +247,11 @@ inherited:
       upstream to its upstream.
     x-used-by: Nginx
     $ref: "#/definitions/nginx"
+  site:
+    description: An HTTP site in the nginx of these hosts, which publishes Consul's web UI and API.
+    $ref: "#/definitions/site"
+    not-on: [top, datacenter]
+    x-no-restart: nginx reloads for this
   firewall:
     description: A firewall for Consul's ports on these hosts.
     $ref: "#/definitions/firewall"
@@ -2305,6 +2310,51 @@ definitions:
     pattern: '^\$\{[^}]+\}$'
     additionalProperties: { $ref: "#/definitions/string" }
     x-words: a mapping of strings
+
+  site:
+    description: >-
+      An HTTP site of nginx for the web UI and the API. On an agent's host, it forwards to that agent, and turns on its
+      UI. On a load balancer, it forwards to the agents of the https or http listener.
+    type: [object, "null"]
+    properties:
+      server_name:
+        description: The site's DNS name, or a list of them. It is required, unless listen has default_server.
+        type: [string, array, "null"]
+        items: { type: string }
+        examples: [consul.example.org]
+      listen:
+        description: >-
+          The port, optionally followed by default_server. By default, it is 443 with a certificate, and otherwise 80.
+        type: [integer, string, "null"]
+        examples: [8443, 80 default_server]
+      ssl_certificate:
+        description: Your certificate file on the host. It turns on HTTPS, and adds a redirect from port 80.
+        type: [string, "null"]
+        examples: [/etc/ssl/certs/consul.pem]
+      ssl_certificate_key:
+        description: The file on the host with the certificate's key.
+        type: [string, "null"]
+        examples: [/etc/ssl/private/consul.key]
+      auth_basic_user_file:
+        description: Your htpasswd file on the host. Callers must then send one of its passwords.
+        type: [string, "null"]
+        examples: [/etc/nginx/consul.htpasswd]
+      allow:
+        description: The addresses and networks that may use the site. By default, everyone may.
+        type: [string, array, "null"]
+        items: { type: string }
+        examples: [[10.9.0.0/16]]
+      deny_paths:
+        description: The site rejects each request whose path starts with one of these.
+        type: [string, array, "null"]
+        items: { type: string }
+        examples: [[/v1/agent/]]
+      include:
+        description: Your own files on the host with directives for the site's server block, such as single sign-on.
+        type: [string, array, "null"]
+        items: { type: string }
+        examples: [[/etc/nginx/snippets/sso.conf]]
+    additionalProperties: false
 
   strings:
     type: [array, string, "null"]

@@ -110,7 +110,7 @@ def check_files(host):
 
 
 def check_units(host):
-    service = host.service_manager if host.role == "load_balancer" else host.unit
+    service = {"nginx": "nginx", "haproxy": "consul-haproxy"}.get(host.service_manager, host.unit)
     units = [line.split(" ")[0] for line in host.all("extra_unit") if "sysctl" not in line]
     units = [unit for unit in units if "firewall" not in unit or host.firewall == "nftables"]
     if host.service_manager == "supervisor":

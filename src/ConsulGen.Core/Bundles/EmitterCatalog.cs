@@ -21,6 +21,7 @@ internal static class EmitterCatalog
     [
         new FirewallEmitter(),
         new KeepalivedEmitter(),
+        new SiteEmitter(),
         new AppEmitter(),
         new CustomFileEmitter(),
     ];

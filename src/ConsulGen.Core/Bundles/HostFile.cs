@@ -91,6 +91,9 @@ public enum FileKind
     /// <summary>The configuration of a load balancer.</summary>
     Proxy,
     Rejoin,
+
+    /// <summary>The HTTP site of nginx.</summary>
+    Site,
 }
 
 /// <summary>What Consul or the proxy needs to use a changed file, from least to most.</summary>
@@ -106,7 +109,9 @@ public enum FileEffect
 public sealed record ExtraUnit(string Name, ExtraUnitKind Kind)
 {
     public static readonly ExtraUnit Sysctl = new("systemd-sysctl.service", ExtraUnitKind.Oneshot);
-    public static readonly ExtraUnit Keepalived = new("keepalived.service", ExtraUnitKind.Dedicated);
+    public static readonly ExtraUnit Keepalived = new("consul-keepalived.service", ExtraUnitKind.Dedicated);
+    public static readonly ExtraUnit TeamKeepalived = new("keepalived.service", ExtraUnitKind.Dedicated);
+    public static readonly ExtraUnit Nginx = new("nginx.service", ExtraUnitKind.Shared);
     public static readonly ExtraUnit Dnsmasq = new("dnsmasq.service", ExtraUnitKind.Shared);
     public static readonly ExtraUnit Unbound = new("unbound.service", ExtraUnitKind.Shared);
 
@@ -130,7 +135,7 @@ public enum ExtraUnitKind
     /// <summary>The unit runs only for the bundle's files, and is disabled when they are removed.</summary>
     Dedicated,
 
-    /// <summary>The unit has other work too, and restarts when the bundle's files are removed.</summary>
+    /// <summary>The unit has other work too, and restarts when the bundle's files are removed. nginx reloads.</summary>
     Shared,
 
     /// <summary>The unit applies its files and exits.</summary>

@@ -10,6 +10,7 @@ public sealed class BalancerSoftware
         new()
         {
             Name = "nginx",
+            Unit = "nginx",
             Packages = "nginx and its stream module (Debian: libnginx-mod-stream)",
             ConfigDirectory = "/etc/nginx",
             UsesDistributionPaths = true,
@@ -24,7 +25,8 @@ public sealed class BalancerSoftware
         new()
         {
             Name = "haproxy",
-            Packages = "haproxy",
+            Unit = "consul-haproxy",
+            Packages = "haproxy 2.2 or later",
             ConfigDirectory = "/etc/haproxy",
             UsesDistributionPaths = false,
             ForwardsUdp = false,
@@ -36,10 +38,13 @@ public sealed class BalancerSoftware
     public static ImmutableArray<BalancerSoftware> All { get; } = [Nginx, Haproxy];
 
     /// <summary>
-    /// The word in the inventory. It is also the name of the command, its package and its systemd unit, and the names
-    /// of its templates start with it.
+    /// The word in the inventory. It is also the name of the command and its package, and the names of its templates
+    /// start with it.
     /// </summary>
     public required string Name { get; init; }
+
+    /// <summary>The systemd unit that runs it, without the suffix.</summary>
+    public required string Unit { get; init; }
 
     /// <summary>What the bundle's README tells you to install.</summary>
     public required string Packages { get; init; }

@@ -5,7 +5,7 @@ namespace ConsulGen.Core.Inventories;
 
 /// <summary>
 /// Reports settings that none of the level's hosts use, such as a <c>vip</c> for servers. It accepts them at the top of
-/// the inventory, where they can be for future hosts, except for a firewall that no host has.
+/// the inventory, where they can be for future hosts, except for a firewall or an nginx that no host has.
 /// </summary>
 public static class UnusedSettings
 {
@@ -38,7 +38,7 @@ public static class UnusedSettings
         // A trait is a level wherever it is used. Its setting is unused only if all of these levels don't use it.
         var settings = below
             .SelectMany(b => Settings(b.Key).Select(s => (s.Name, s.Span, s.Users, Level: b.Key, Below: b.Value)))
-            .Where(s => s.Users == HostKinds.WithFirewall || !ReferenceEquals(s.Level, inventory.Root));
+            .Where(s => s.Users is HostKinds.WithFirewall or HostKinds.Nginx || s.Level.Parent is not null);
         foreach (var setting in settings.GroupBy(s => (s.Name, s.Span)))
         {
             var (name, span, users, _, _) = setting.First();
@@ -48,9 +48,12 @@ public static class UnusedSettings
                 "unused-setting",
                 span,
                 $"`{name}` has no effect, because none of the hosts that it applies to {DescribeMissing(users)}.",
-                users == HostKinds.WithFirewall
-                    ? "Set `firewall.tool` to nftables, firewalld or ufw."
-                    : "Move it to the hosts that need it, or remove it."
+                users switch
+                {
+                    HostKinds.WithFirewall => "Set `firewall.tool` to nftables, firewalld or ufw.",
+                    HostKinds.Nginx => "Remove it. To publish the UI and the API, set `site` on the servers.",
+                    _ => "Move it to the hosts that need it, or remove it.",
+                }
             );
         }
     }
@@ -71,7 +74,7 @@ public static class UnusedSettings
     private static string DescribeMissing(HostKinds users) =>
         users switch
         {
-            HostKinds.Nginx => "runs nginx",
+            HostKinds.Nginx => "is a load balancer with nginx",
             HostKinds.LoadBalancers => "is a load balancer",
             HostKinds.SystemdAgents => "runs an agent under systemd",
             HostKinds.SupervisorAgents => "runs an agent under supervisor",

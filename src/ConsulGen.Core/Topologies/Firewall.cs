@@ -35,7 +35,7 @@ public sealed record AllowedSources(string Port, ImmutableArray<string> Sources,
 /// <summary>Names and paths of a host's firewall. They differ for each agent on a machine.</summary>
 internal readonly record struct FirewallUnit(Host Host)
 {
-    public string Unit => Host is Agent agent ? agent.Install.Unit : "consul-lb";
+    public string Unit => Host.Unit;
 
     /// <summary>
     /// The name of the nftables table, the firewalld policy and the ufw rules. It starts with a letter, as the first

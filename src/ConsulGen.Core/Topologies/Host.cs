@@ -76,6 +76,12 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>The <c>consul.binary</c> that a host without an agent inherits, with its placeholders.</summary>
     public string? InheritedBinary { get; init; }
 
+    /// <summary>The name of the agent's unit, or <c>consul-lb</c>. Its other files are named after it.</summary>
+    public string Unit => (this as Agent)?.Install.Unit ?? "consul-lb";
+
+    /// <summary>The settings of <c>site</c>, or null without a site.</summary>
+    public Site? Site { get; init; }
+
     /// <summary>The settings of <c>firewall</c>, or null without a firewall.</summary>
     public Firewall? Firewall { get; init; }
 

@@ -52,7 +52,7 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
 }
 
 /// <summary>A port of a load balancer, with the agents to which it forwards connections.</summary>
-/// <param name="Port">The load balancer's own port, with its offset.</param>
+/// <param name="Port">The load balancer's own port, with its offset, or the one in nginx's <c>listen</c>.</param>
 /// <param name="Backends">The agents of this role with an open port. If there are none, a rule reports it.</param>
 public sealed record Listener(PortName Name, int Port, Role Role, ImmutableArray<Agent> Backends, SourceSpan Span)
 {
@@ -66,8 +66,14 @@ public sealed record Listener(PortName Name, int Port, Role Role, ImmutableArray
     public double LongestQuerySeconds { get; init; }
 
     /// <summary>How long the load balancer keeps an idle connection.</summary>
-    public int TimeoutMinutes =>
-        (int)Math.Clamp(Math.Floor(LongestQuerySeconds / 60) + 1, DefaultTimeoutMinutes, MaxTimeoutMinutes);
+    public int TimeoutMinutes => ComputeTimeoutMinutes(LongestQuerySeconds);
+
+    /// <summary>The addresses that it listens on. With nginx's <c>listen</c>, they can be 0.0.0.0 or ::.</summary>
+    public required ImmutableArray<string> Binds { get; init; }
+
+    /// <summary>A proxy's timeout that doesn't interrupt a blocking query of this length.</summary>
+    public static int ComputeTimeoutMinutes(double querySeconds) =>
+        (int)Math.Clamp(Math.Floor(querySeconds / 60) + 1, DefaultTimeoutMinutes, MaxTimeoutMinutes);
 }
 
 /// <summary>The password that load balancers with a shared address use between them.</summary>
@@ -96,6 +102,22 @@ public static class NginxOverrides
     {
         var general = listener.Name == "dns" ? MapValue.Empty : nginx;
         return Merge.Maps(Part(general, upstream), Part(nginx.Map(listener.Name), upstream));
+    }
+
+    /// <summary>The TCP sockets in a listener's <c>listen</c>. Empty if the inventory doesn't replace ours.</summary>
+    public static List<(string Address, int Port)> ListSockets(MapValue nginx, PortName listener)
+    {
+        var sockets = new List<(string Address, int Port)>();
+        foreach (var words in Find(nginx, listener, upstream: false)["listen"]?.Texts().Select(t => t.Split(' ')) ?? [])
+        {
+            var colon = words[0].LastIndexOf(':');
+            var address = colon < 0 || words[0][..colon] == "*" ? "0.0.0.0" : words[0][..colon].Trim('[', ']');
+            var hasPort = ushort.TryParse(words[0][(colon + 1)..], CultureInfo.InvariantCulture, out var port);
+            if (hasPort && Address.IsValid(address) && !words.Contains("udp"))
+                sockets.Add((Address.Canonical(address), port));
+        }
+
+        return sockets;
     }
 
     /// <summary>All directives that belong to a listener, and whether they are for its upstream.</summary>

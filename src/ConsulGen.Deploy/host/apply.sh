@@ -103,6 +103,7 @@ plan_and_validate_change() {
         refuse_flushed_firewalld
         validate_firewall
         if restarts_dnsmasq; then refuse_dnsmasq_conflict; fi
+        validate_proxy
         validate_ca
         validate_configuration
     fi

@@ -36,7 +36,10 @@ apply_changes() {
         start_stopped_dependents
     fi
     select_agent_api conf
-    if [[ $has_service_manager ]]; then restart_stale_proxies; fi
+    if [[ $has_service_manager ]]; then
+        require_working_load_balancer_and_sites
+        restart_stale_proxies
+    fi
     if [[ $holds_restart_lock ]]; then # Only --restart-when-safe takes that lock.
         require_recovered_proxies
         await_recovery "$interruption" "${export_conf[checks]-}" || fail_change "after the change, $obstacle"
@@ -81,7 +84,7 @@ require_valid_supervisor_file() {
 # The old service must stop before its data moves or gets another owner, before its keyring is deleted, and before
 # another service replaces it.
 stop_service_if_data_changes() {
-    [[ $has_service_manager && $old_service_manager != nginx ]] || return 0 # nginx can serve other sites too.
+    [[ $has_service_manager ]] || return 0
     if is_service_moving || [[ $changes_owner || ${option[keyring]} == reset ]]; then
         require_lock_after_writes restart
         stopped_dependents=$(list_running_dependents)
@@ -137,7 +140,7 @@ delete_saved_tokens() {
 # Removes the files and units that the host no longer needs, and writes the changed files.
 change_files() {
     local path dropped_units
-    dropped_units=$(subtract_units "${installed[extra_unit]-}" "${conf[extra_unit]-}")
+    dropped_units=$(subtract_units "$(list_units installed)" "$(list_units conf)")
     stop_dedicated_units "$dropped_units"
     if renames_firewall; then unload_firewall installed; fi
     for path in "${removed_files[@]}"; do
@@ -197,12 +200,12 @@ start_stale_units() {
     if [[ ${stale_units[$service.service]-} ]]; then enable_service; fi
     # Skip systemd's reload where possible. On a host with many units, it takes longer than Consul's.
     if [[ $action != reload ]] || ! changes_only_config_dir; then reload_systemd; fi
+    configure_selinux apply
     while read -r name _; do
         if [[ $name && ${stale_units[$name]-} ]] && ! is_proxy_unit "$name"; then
             start_extra_unit "$name" || fail_change "$(describe_unit_failure "$name")"
         fi
     done <<<"${conf[extra_unit]-}"
-    configure_selinux apply
 }
 
 # A new minor version can change a server's data so that the old version can't read it. So this deletes the undo archive

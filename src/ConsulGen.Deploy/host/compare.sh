@@ -64,6 +64,7 @@ compare_host() {
     compare_units
     if restarts_dnsmasq; then compare_dnsmasq_bridges; fi
     compare_proxies
+    compare_sites
     configure_selinux check
     compare_record
     compare_agent_data

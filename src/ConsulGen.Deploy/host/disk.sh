@@ -73,9 +73,7 @@ run_without_disk() {
         return
     elif [[ $subcommand == remove && ! ${option[dry-run]-} ]]; then
         use_installed_service_or_exit
-        if [[ $has_service_manager && $service_manager != nginx ]]; then
-            (try_to_write control_service stop) || true
-        fi
+        if [[ $has_service_manager ]]; then (try_to_write control_service stop) || true; fi
         if [[ ${installed[data_dir]-} && ! $root ]]; then kill_agent; fi
     elif [[ $subcommand == remove && ${option[dry-run]-} ]]; then
         run_remove

@@ -61,8 +61,8 @@ read_host_settings() {
     version=${conf[version]-}
     config_dir=${conf[config_dir]-}
     data_dir=${conf[data_dir]-}
-    # On a load balancer, service_manager is nginx or haproxy, which is also the name of the service.
-    if [[ $role == load_balancer ]]; then service=$service_manager; fi
+    # On a load balancer, service_manager is nginx or haproxy.
+    if [[ $role == load_balancer ]]; then get_proxy_service "$service_manager" service; fi
 }
 
 refuse_unsupported_use() {

@@ -1,4 +1,4 @@
-# Keeps the user's files that ours replace, such as a package's haproxy.cfg, and restores them when ours are removed.
+# Keeps the user's files that ours replace, such as a package's own, and restores them when ours are removed.
 # The copies are in the directory "originals" of state_dir, under their full paths.
 #
 # Globals read: conf (install.conf), root (the path prefix of an image), config_dir, is_takeover, kind_of,

@@ -74,7 +74,7 @@ read_old_service_from_record() {
     old_service_manager=${installed[service_manager]-$service_manager}
     old_data_dir=${installed[data_dir]-$data_dir}
     old_service=${installed[unit]-$unit}
-    if [[ $role == load_balancer ]]; then old_service=$old_service_manager; fi
+    if [[ $role == load_balancer ]]; then get_proxy_service "$old_service_manager" old_service; fi
 }
 
 # Makes the rest of the run act on the recorded service, because the inventory may have changed or dropped this host.

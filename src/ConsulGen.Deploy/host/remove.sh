@@ -31,7 +31,7 @@ refuse_harmful_removal() {
 
 remove_host() {
     local path other_records
-    if [[ $service_manager != nginx ]]; then stop_and_disable_service; fi # nginx can serve other sites too.
+    stop_and_disable_service
     remove_fences_except
     stop_dedicated_units "${installed[extra_unit]-}"
     unload_firewall installed
@@ -39,7 +39,7 @@ remove_host() {
         if [[ $path ]]; then remove_file_and_restore_original "$path"; fi
     done <<<"${installed[file]-}"
     remove_empty_directories "${installed[parent]-}"
-    restart_shared_units "${installed[extra_unit]-}" || true # run_remove reports that, once all else is removed.
+    restart_shared_units "$(list_units installed)" || true # run_remove reports that, once all else is removed.
     if [[ $has_service_manager ]]; then
         unload_old_service
         reload_systemd

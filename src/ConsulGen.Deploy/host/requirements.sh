@@ -1,8 +1,8 @@
 # Checks that the machine has the programs and packages that the host needs, before anything changes.
 # Each list_ function prints one line for each missing thing. The line continues the sentence "HOST lacks ...".
 #
-# Globals read: conf (install.conf), host_dir (the files to install), root (the path prefix of an image), binary,
-#   has_service_manager, node, service_manager, subcommand, version
+# Globals read: conf (install.conf), root (the path prefix of an image), binary, has_service_manager, node,
+#   service_manager, subcommand, version
 
 # Ends the script if something is missing. For the subcommand check, that is a difference and not an error.
 check_requirements() {
@@ -23,7 +23,7 @@ list_missing_requirements() {
     fi
     list_missing_units
     list_wrong_os_family
-    list_missing_nginx_parts
+    list_missing_team_files
     list_wrong_envoy_version
     if [[ ${conf[install]-} == external && ! $root && ! -e $binary ]]; then
         echo "$binary. Install Consul $version, because the inventory has consul.install: external."
@@ -81,20 +81,6 @@ list_wrong_os_family() {
     fi
     if [[ ${family-${conf[os_family]}} != "${conf[os_family]}" ]]; then
         echo "the layout of ${conf[os_family]}. Set \`os_family: $family\` for this host in the inventory."
-    fi
-}
-
-# Checks that nginx would load our file. That takes time, so it happens only before the first installation.
-list_missing_nginx_parts() {
-    local include=${conf[nginx_include]-} config directory
-    [[ $include && ! $root && ! -e $include && ! -e $host_dir/rootfs/etc/nginx/nginx.conf ]] || return 0
-    config=$(nginx -T 2>/dev/null) || return 0
-    directory=${include%/*}
-    # Look for an include of our directory or of stream.d that isn't commented out.
-    if ! grep -qE "^[^#]*include[^;]*(${directory##*/}|stream\.d)/" <<<"$config"; then
-        echo "an include of $include in nginx.conf. Add \`include $directory/*.conf;\` at its top, or set os_family."
-    elif [[ $config != *ngx_stream_module* && "$(nginx -V 2>&1) " != *'--with-stream '* ]]; then
-        echo "nginx's stream module. Install the package libnginx-mod-stream or nginx-mod-stream."
     fi
 }
 

@@ -120,6 +120,9 @@ stop_new_service_if_required() {
         # The user's service manager may keep restarting a failed agent, even when only half of the files are back.
         control_service stop &>/dev/null || true
     fi
+    # An nginx that only this change has started serves nothing that worked before.
+    if [[ ${undo_notes[stopped_nginx]-} ]]; then systemctl stop nginx 2>/dev/null || true; fi
+    if [[ ${undo_notes[stopped_nginx]-} == disabled ]]; then systemctl disable --quiet nginx 2>/dev/null || true; fi
     stop_dedicated_units "${undo_notes[new_unit]-}"
     if [[ ${undo_notes[firewall]-} ]]; then (unload_firewall undo_notes) || true; fi
 }

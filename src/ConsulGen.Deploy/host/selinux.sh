@@ -1,4 +1,4 @@
-# Lets a load balancer use Consul's ports, which SELinux denies to nginx and HAProxy by default.
+# Lets a load balancer or a site use Consul's ports, which SELinux denies to nginx and HAProxy by default.
 #
 # Globals read: conf (install.conf), root (the path prefix of an image)
 

@@ -28,6 +28,7 @@ control_service() {
         commands:stop | commands:disable) stop_with_command ;;
         commands:reload) read_process && kill -HUP "${process%:*}" ;;
         commands:restart) stop_with_command && run_service_command start ;;
+        nginx:stop | nginx:disable) ;; # nginx can serve other sites too. It reloads when our files are gone.
         *:pid) systemctl show -p MainPID --value "$service" ;;
         *:log) read_unit_log "$log_seconds" ;;
         # A server exits with 1 when it is stopped. systemd would list it as failed even after its unit is gone.
@@ -100,12 +101,9 @@ enable_service() {
     fi
 }
 
-# Makes supervisor or nginx notice that the old service's files are gone.
+# Makes supervisor notice that the old service's files are gone.
 unload_old_service() {
-    case $old_service_manager in
-        supervisor) supervisorctl update "$old_service" ;;
-        nginx) systemctl try-reload-or-restart nginx ;;
-    esac &>/dev/null || true
+    if [[ $old_service_manager == supervisor ]]; then supervisorctl update "$old_service" &>/dev/null || true; fi
 }
 
 # Sets has_service_manager if the service manager runs. In an image, such as that of a pool, none does.
@@ -137,8 +135,11 @@ is_listening() {
     for port in ${conf[listens]-}; do
         sockets=$(ss -Hltnp "sport = :$port")
         [[ $sockets ]] || return 1
-        # The main process of a load balancer leaves its sockets to its workers.
-        [[ $role == load_balancer || $sockets == *"pid=${process%:*},"* ]] || return 1
+        if [[ $role == load_balancer ]]; then
+            is_socket_of_unit "$sockets" "$service" || return 1 # Its workers have the sockets.
+        else
+            [[ $sockets == *"pid=${process%:*},"* ]] || return 1
+        fi
     done
 }
 
@@ -146,6 +147,10 @@ is_listening() {
 reload_or_restart() {
     local action=$1
     local start=$SECONDS
+    if [[ $role == load_balancer ]]; then
+        activate_load_balancer "$action"
+        return
+    fi
     if try_reload_or_restart "$action"; then return 0; fi
     # On a busy machine, a client of Consul 1.7 can panic while it starts, whatever its files are (acl_client.go).
     # Only that panic gets a second attempt.
@@ -158,7 +163,7 @@ reload_or_restart() {
 try_reload_or_restart() {
     local action=$1 answer old_error new_error deadline=$((SECONDS + 30))
     # A reload through the API reports its result. With ACLs, no token on this host has the right to request one.
-    if [[ $action == reload && $role != load_balancer && ! ${conf[agent_token]-} ]] && is_listening; then
+    if [[ $action == reload && ! ${conf[agent_token]-} ]] && is_listening; then
         if answer=$(call_agent 60 reload); then
             return 0
         elif [[ $answer == *'response code: 500'* ]]; then
@@ -183,23 +188,17 @@ await_stable_process() {
     done
     first_process=$process
     while [[ $process && -d /proc/${process%:*} ]] && ! is_listening; do
-        if ((SECONDS < deadline)); then
-            sleep 0.1
-        elif [[ $role == load_balancer ]]; then
-            echo "It doesn't listen on all of its ports: ${conf[listens]//$'\n'/, }."
-            return 1
-        else
-            break # An agent that waits for its first certificate listens only later.
-        fi
+        ((SECONDS < deadline)) || break # An agent that waits for its first certificate listens only later.
+        sleep 0.1
     done
     sleep 1
     read_process
     [[ $process && $process == "$first_process" ]]
 }
 
-# Fails unless the service has really stopped.
+# Fails unless the service has really stopped. nginx keeps running.
 stop_and_disable_service() {
-    if [[ $has_service_manager ]]; then
+    if [[ $has_service_manager && $service_manager != nginx ]]; then
         control_service disable &>/dev/null || true
         read_process
         [[ ! $process ]] || fail "$service did not stop"

@@ -5,6 +5,7 @@
 #   new_service, new_service_manager, new_data_dir  their values after it
 #   process, version, record   the process that ran before, its version of Consul, and the path of the old record
 #   is_enabled                 set if the service was stopped, but enabled
+#   stopped_nginx              if the change needs nginx, and that was stopped: its state, such as "disabled"
 #   admit, keyring             the options of the run
 #   new_file, new_directory, new_unit   each thing that the change adds, and a rollback removes
 #   old_unit                   each existing unit that the change restarts, and a rollback restarts again
@@ -66,10 +67,13 @@ print_undo_notes() {
     if [[ $has_service_manager && ! $process && $old_service_manager == systemd ]]; then
         if systemctl is-enabled "$old_service" &>/dev/null; then echo is_enabled=1; fi
     fi
-    print_setting new_unit "$(subtract_units "${conf[extra_unit]-}" "${installed[extra_unit]-}")"
+    print_setting new_unit "$(subtract_units "$(list_units conf)" "$(list_units installed)")"
     while read -r name _; do
         if [[ $name && ${stale_units[$name]-} ]]; then echo "old_unit=$name"; fi
     done <<<"${installed[extra_unit]-}"
+    if [[ $has_service_manager && ${conf[nginx_file]-} ]] && ! systemctl is-active --quiet nginx; then
+        echo "stopped_nginx=$(systemctl is-enabled nginx)"
+    fi
     if [[ $has_service_manager ]]; then print_setting running_unit "$(list_running_units)"; fi
     if renames_firewall; then
         for name in firewall firewall_name firewall_script; do

@@ -3,6 +3,7 @@
 # install.conf has a line extra_unit=NAME KIND for each. The kinds are:
 #   dedicated  The unit exists only for our files, like a proxy. It stops when they are removed.
 #   shared     The unit belongs to another package, like a DNS resolver. It restarts when our files are removed.
+#              nginx only ever reloads.
 #   oneshot    The unit only applies its files, and doesn't stay active.
 #
 # Globals read: installed (the record of the last run), option (the command line),
@@ -145,8 +146,21 @@ start_extra_unit() {
     if [[ $name == "$unit-firewall.service" ]]; then
         load_firewall
     else
-        systemctl enable --quiet "$name" && systemctl restart "$name"
+        systemctl enable --quiet "$name" && restart_extra_unit "$name"
     fi &>/dev/null
+}
+
+restart_extra_unit() {
+    local name=$1
+    if [[ $name == nginx.service ]]; then reload_or_start_nginx; else systemctl restart "$name"; fi
+}
+
+# Usage: list_units MAP
+# Prints "NAME KIND" for each extra unit in conf or installed. The nginx of a load balancer counts as a shared one.
+list_units() {
+    local -n host_settings=$1
+    echo "${host_settings[extra_unit]-}"
+    if [[ ${host_settings[service_manager]-} == nginx ]]; then echo 'nginx.service shared'; fi
 }
 
 enable_extra_units_in_image() {
@@ -192,7 +206,7 @@ restart_shared_units() {
     [[ $has_service_manager ]] || return 0
     while read -r name kind; do
         if [[ $kind == shared ]] && systemctl is-active --quiet "$name"; then
-            systemctl restart "$name" 2>/dev/null || failed_unit=$name
+            restart_extra_unit "$name" 2>/dev/null || failed_unit=$name
         fi
     done <<<"$units"
     [[ ! $failed_unit ]]

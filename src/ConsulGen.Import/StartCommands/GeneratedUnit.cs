@@ -1,8 +1,6 @@
-using ConsulGen.Compiler;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Inventories;
 
 namespace ConsulGen.Import;
 

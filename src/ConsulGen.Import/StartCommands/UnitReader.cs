@@ -19,7 +19,7 @@ internal static partial class UnitReader
     ];
 
     /// <summary>What the inventory has in its own keys, such as <c>consul.user</c>.</summary>
-    private static readonly ImmutableHashSet<string> CommandAndOwner = ["ExecStart", "Group", "User", "command", "user"];
+    private static readonly ImmutableArray<string> CommandAndOwner = ["ExecStart", "Group", "User", "command", "user"];
 
     /// <summary>Directives of <c>[Unit]</c> that the inventory keeps.</summary>
     private static readonly ImmutableHashSet<string> Dependencies =

@@ -58,6 +58,15 @@ internal sealed record PortBinding(Host Host, string Name, int Port, ImmutableAr
                 yield return new PortBinding(agent, $"the admin port of {app.Name}", port, ["127.0.0.1"], agent.Span);
     }
 
+    /// <summary>The ports of the sites on a machine. Each counts once, because sites can share a port.</summary>
+    public static IEnumerable<PortBinding> FindForSites(IEnumerable<Host> hosts) =>
+        (
+            from host in hosts
+            from port in host.Site?.Ports ?? []
+            let name = port == host.Site!.Port ? "the site" : "the site's redirect"
+            select new PortBinding(host, name, port, ["0.0.0.0"], host.Site!.SpanOf("listen"))
+        ).DistinctBy(binding => binding.Port);
+
     private static string Describe(MeshProxy proxy, ListenerPurpose purpose)
     {
         var name = proxy.IsNested ? $"the sidecar of \"{proxy.ServiceId}\"" : $"\"{proxy.ServiceId}\"";
@@ -76,7 +85,7 @@ internal sealed record PortBinding(Host Host, string Name, int Port, ImmutableAr
             balancer,
             $"the `{l.Name.Name}` listener for {l.Role.Key}",
             l.Port,
-            balancer.Addresses,
+            l.Binds,
             l.Span
         ));
 

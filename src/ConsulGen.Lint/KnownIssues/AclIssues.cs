@@ -32,7 +32,8 @@ internal static class AclIssues
             "1.1.0",
             "1.21.19+ent, 2.1.0",
             "agents with ACLs whose API listens on the network",
-            (a, _) => a.Acl.IsOn && (Listening.IsOpen(a, "http") || Listening.IsOpen(a, "https")),
+            (a, _) =>
+                a.Acl.IsOn && (Listening.IsOpen(a, "http") || Listening.IsOpen(a, "https") || a.Site is not null),
             "Anyone who can reach the HTTP API can exhaust the agent's memory, without an ACL token "
                 + "(CVE-2026-105626).",
             "read in the CVE record; the release notes 2.1.0 list the fix only for Enterprise",

@@ -27,6 +27,7 @@ internal static class FileCauses
             "rejoin" => kind == FileKind.Rejoin,
             "secrets" or "shares_vip_with" => kind == FileKind.Keepalived,
             "services" => kind is FileKind.Agent or FileKind.App or FileKind.Envoy or FileKind.Unit,
+            Site.Key => kind is FileKind.Site or FileKind.Custom,
             "templates" => kind is not (FileKind.Agent or FileKind.Custom),
             _ when TuningKey.Find($"agent.{key}") is not null => kind is FileKind.Agent or FileKind.Unit,
             _ => kind != FileKind.Custom,
@@ -80,13 +81,16 @@ internal static class FileCauses
             // install.conf has the ports that entries and peerings give to a proxy.
             if (host is Agent { HasEnvoy: true } && kind == FileKind.Installation)
                 return changedTypes.Overlaps([ClusterObjects.Entry, ClusterObjects.Peer]);
+            // The timeout of a site depends on the settings of the servers.
+            if (kind == FileKind.Site && change.New.Agents.Any(a => a.IsServer && changedHosts.Contains(a.BundlePath)))
+                return true;
             if (host is Agent)
                 return kind == FileKind.PoolPorts;
             // The load balancers of a machine share their files, and those depend on the settings of the backends.
             var balancers = change.New.MachineOf(host).LoadBalancers;
             var backends = balancers.SelectMany(balancer => balancer.Listeners).SelectMany(one => one.Backends);
             IEnumerable<Host> others = balancers.Where(other => other.BundlePath != host.BundlePath);
-            if (kind is FileKind.Proxy or FileKind.Installation)
+            if (kind is FileKind.Proxy or FileKind.Site or FileKind.Installation)
                 others = others.Concat(backends);
             return others.Any(other => changedHosts.Contains(other.BundlePath));
         }

@@ -96,6 +96,7 @@ public static class RiskCatalog
         new ServiceUnreachable(),
         new SettingsDisagree(),
         new SidecarPortsMove(),
+        new SiteChanged(),
         new TlsChanged(),
         new TokenReplicationEnabled(),
         new TokensLostAtRestart(),

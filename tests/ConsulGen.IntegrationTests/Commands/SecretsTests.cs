@@ -273,7 +273,7 @@ public sealed class SecretsTests : SecretsFixture
         var bundle = Inputs.Build(Inventory);
         var balancer = bundle.Text("hosts/dc1/lb2/install.conf");
         Says("source=values.json#vip_password rootfs/etc/vip\n", balancer);
-        Says("secret_file=0600 root root keepalived.service /etc/vip\n", balancer);
+        Says("secret_file=0600 root root consul-keepalived.service /etc/vip\n", balancer);
         var server = bundle.Text("hosts/dc1/s1/install.conf");
         Says("source=tokens.json#dc1.s1.agent rootfs/etc/s1.token\n", server);
         Says("source=tokens.json#snapshots rootfs/etc/backup.token\n", server);

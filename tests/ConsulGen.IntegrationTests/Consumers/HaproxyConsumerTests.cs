@@ -3,7 +3,7 @@ namespace ConsulGen.Tests.Consumers;
 /// <summary>haproxy reads its configuration and forwards requests to healthy agents.</summary>
 public class HaproxyConsumerTests
 {
-    private const string Config = "rootfs/etc/haproxy/haproxy.cfg";
+    private const string Config = "rootfs/etc/haproxy/consul/haproxy.cfg";
 
     public static TheoryData<string, string> LoadBalancers =>
         new()
@@ -132,13 +132,44 @@ public class HaproxyConsumerTests
         Assert.Equal("found", answer);
     }
 
+    /// <summary>Only the agent that a caller has used knows the services that it has registered.</summary>
+    [ConditionalTheory(Needs.Root, "haproxy", "python3", "curl")]
+    [InlineData(60)]
+    public void the_removal_of_an_agent_moves_no_caller_of_another_one(int callers)
+    {
+        using var machines = NamespaceMachines.OfRoot();
+        foreach (var first in (int[])[1, 2])
+            File.WriteAllText(
+                machines[$"from{first}.cfg"],
+                Written(
+                    $$"""
+                    consul: { version: 1.21.4 }
+                    agent: { client_addr: 0.0.0.0 }
+                    datacenters:
+                      dc1:
+                        servers: { hosts: { s1: { address: 10.0.9.1 } } }
+                        clients: { hosts: { "c[{{first}}:3]": { address: "10.0.0.[{{first}}:3]" } } }
+                        load_balancers: { software: haproxy, listeners: { clients: [http] },
+                          hosts: { lb: { address: 10.0.2.1 } } }
+                    """,
+                    "lb"
+                )
+            );
+        File.WriteAllText(machines["agent.py"], Agent);
+
+        var pairs = machines.Do(TestScript.Read("haproxy/removed-agent.sh", ("CALLERS", $"{callers}"))).Split('\n');
+
+        var ofOthers = pairs.Where(pair => !pair.StartsWith("10.0.0.1 ", StringComparison.Ordinal));
+        Assert.Equal(["10.0.0.2 10.0.0.2", "10.0.0.3 10.0.0.3"], ofOthers);
+    }
+
     /// <summary>Responds with its address. The second argument is its answer about the leader.</summary>
     private const string Agent = """
         import http.server, sys, time
         class Agent(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
                 if self.path == '/wait': time.sleep(60)
-                self.send_response(200)
+                self.send_response(500 if sys.argv[2].startswith('rpc error') else 200)
                 self.end_headers()
                 self.wfile.write(sys.argv[2 if self.path == '/v1/status/leader' else 1].encode())
             def log_message(self, *args): pass

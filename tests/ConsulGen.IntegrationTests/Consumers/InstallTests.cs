@@ -202,17 +202,53 @@ public class InstallTests
 
         Assert.Equal(
             """
-            lacks an include of /etc/nginx/modules-enabled/90-consul-stream
-            summary not compared
-            lacks nginx's stream module
-            summary not compared
+            lb1: /etc/nginx/nginx.conf doesn't include /etc/nginx/modules-enabled/90-consul-stream.conf.
+            lb1: nginx lacks its stream module.
             manual For SELinux, run `semanage port -m -t http_port_t -p tcp 8500`.
             problem SELinux needs `setsebool -P httpd_can_network_connect on`
             problem SELinux needs `semanage port -a -t http_port_t -p tcp 8600`
             problem SELinux needs `semanage port -a -t http_port_t -p udp 8600`
-            summary 3 files changed, nginx started
+            summary 4 files changed, nginx started
             manual For SELinux, run `semanage port -m -t http_port_t -p tcp 8500`.
             summary nothing to do
+
+            """,
+            said
+        );
+    }
+
+    [ConditionalTheory(Needs.Systemd, "nginx", "curl")]
+    [ConsulSince("1.7.3")]
+    public void a_site_takes_nothing_from_the_other_sites_of_nginx(string version)
+    {
+        var said = SystemdMachine.Tell(
+            version,
+            TestScript.Read("install/site.sh", ("ADDRESS", SystemdMachine.Address)),
+            (
+                "site",
+                $$"""
+                consul: { version: {{version}} }
+                datacenters:
+                  dc1:
+                    servers:
+                      site: { server_name: consul.example.org, auth_basic_user_file: /etc/nginx/users }
+                      hosts: { server1: { address: {{SystemdMachine.Address}} } }
+                """
+            )
+        );
+
+        Assert.Equal(
+            """
+            server1: lacks /etc/nginx/users, which site.auth_basic_user_file names. ConsulGen doesn't create it.
+            server1: /etc/nginx/nginx.conf doesn't include /etc/nginx/sites-enabled/zz-consul.conf.
+            server1: our site would replace /etc/nginx/conf.d/shop.conf as the default site of port 80.
+            server1: /etc/nginx/conf.d/shop.conf already serves consul.example.org on port 80.
+            server1: /etc/nginx/conf.d/shop.conf listens on 10.79.0.1:80, so it gets all requests for this address.
+            consul started
+            open 401 8300
+            server1: nothing to do
+            open
+            nginx has not restarted
 
             """,
             said

@@ -90,6 +90,16 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4")]
     public void the_web_ui_opens_after_a_login(string version) => Run("ui", version, inventoryName: "ui");
 
+    [ConditionalTheory(Needs.Lab, "chromium", "node", "certutil", "openssl")]
+    [ConsulSince("1.21.4")]
+    public void the_cli_and_a_browser_work_through_a_site(string version) =>
+        Run("site", version, inventoryName: "site");
+
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "openssl")]
+    [ConsulSince("1.7.3")]
+    public void the_other_sites_of_a_proxy_lose_no_request(string version) =>
+        Run("shop", version, inventoryName: "shop");
+
     [ConditionalTheory(Needs.Lab, "faketime")]
     [ConsulSince("1.7.3")]
     public void expired_certificates_are_replaced(string version) => Run("expired", version);

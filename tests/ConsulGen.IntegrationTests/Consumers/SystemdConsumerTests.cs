@@ -16,6 +16,8 @@ public class SystemdConsumerTests
         "/usr/bin/firewall-cmd",
         "/usr/bin/resolvectl",
         "/usr/bin/timeout",
+        "/usr/sbin/haproxy",
+        "/usr/sbin/keepalived",
         "/usr/sbin/nft",
     ];
 
@@ -31,7 +33,8 @@ public class SystemdConsumerTests
         var programs = host
             .Files.Where(f => IsUnit(f) || f.Contains(".service.d/", StringComparison.Ordinal))
             .SelectMany(f => Values(host.Read(f), "Exec[A-Za-z]+"))
-            .Select(v => v.Split(' ')[0].TrimStart('+', '-').Trim('"'));
+            .Select(v => v.Split(' ')[0].TrimStart('+', '-').Trim('"'))
+            .Select(program => program.StartsWith('/') ? program : "/usr/sbin/" + program);
         foreach (var program in programs.Where(p => p == host.Setting("binary") || OfPackages.Contains(p)))
         {
             root.Write(program.TrimStart('/'), "");
@@ -63,6 +66,9 @@ public class SystemdConsumerTests
 
         foreach (var unit in host.Files.Where(f => f.EndsWith(".service", StringComparison.Ordinal)))
         {
+            // Like the units of their packages, these leave it to the program to drop its privileges.
+            if (Regex.IsMatch(host.Read(unit), "\nExecStart=(haproxy|keepalived) "))
+                continue;
             // Under SELinux, ip and nft only start without NoNewPrivileges, and these keys imply it (systemd.exec).
             if (Regex.IsMatch(host.Read(unit), "\nExecStart(Pre)?=([^ ]*/ip|.*/nft) "))
             {

@@ -1,55 +1,62 @@
 namespace ConsulGen.Tests.Formats;
 
-/// <summary>Compares the table of directives with a real nginx. Directives that it doesn't know are skipped.</summary>
+/// <summary>Compares the tables of directives and parameters with Debian 12's nginx 1.22.</summary>
 public class NginxDirectivesTests
 {
     private const string Module = "/usr/lib/nginx/modules/ngx_stream_module.so";
 
-    /// <summary>Allowed in streams only after 1.22.</summary>
-    private static readonly HashSet<string> Newer =
-    [
-        "resolver",
-        "resolver_timeout",
-        "server_name",
-        "ssl_ocsp",
-        "ssl_ocsp_cache",
-        "ssl_ocsp_responder",
-        "ssl_reject_handshake",
-        "ssl_stapling",
-        "ssl_stapling_file",
-        "ssl_stapling_responder",
-        "ssl_stapling_verify",
-    ];
-
     [ConditionalFact("nginx", Module)]
-    public void nginx_accepts_each_directive_in_its_listed_contexts()
+    public void nginx_takes_a_directive_unless_the_table_names_another_block_or_build()
     {
         using var directory = new ScratchDirectory();
-        var tried = 0;
+        var isOld = IsAsOldAsTheTable();
         Parallel.ForEach(
-            NginxDirectives.All.Except(Newer),
+            NginxDirectives.All,
             new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount },
             directive =>
             {
                 // nginx reports only the first error, so each directive is tried alone.
-                var places = NginxDirectives.SpansOf(directive).ToList();
-                var server = Refusal(directory, directive, $"server {{ {directive} }}");
-                if (server.Contains("unknown directive", StringComparison.Ordinal))
-                    return;
-                Interlocked.Increment(ref tried);
-                Assert.Equal(places.Contains(NginxContext.Server), !IsMisplaced(server));
-                Assert.Equal(
-                    places.Contains(NginxContext.Upstream),
-                    !IsMisplaced(Refusal(directory, directive, $"upstream u {{ {directive} }}"))
-                );
+                Compare(directive, NginxContext.Server, $"server {{ {directive} }}");
+                Compare(directive, NginxContext.Upstream, $"upstream u {{ {directive} }}");
             }
         );
 
-        Assert.True(tried > 80, $"nginx knows {tried} of them only");
+        void Compare(string directive, NginxContext context, string block)
+        {
+            var requirement = NginxDirectives.FindRequirement(directive, context);
+            if (requirement is not null && !isOld)
+                return;
+            var refusal = Refusal(directory, directive, block);
+            var isTaken = !Regex.IsMatch(refusal, "unknown directive|directive is not allowed here");
+            var isListed = NginxDirectives.SpansOf(directive).Contains(context) && requirement is null;
+            Assert.True(isListed == isTaken, $"{block}: {refusal}");
+        }
     }
 
-    private static bool IsMisplaced(string refusal) =>
-        refusal.Contains("directive is not allowed here", StringComparison.Ordinal);
+    [ConditionalTheory("nginx", Module)]
+    [InlineData("listen", "server { return x; listen 127.0.0.1:18500 PARAMETER }")]
+    [InlineData("server", "upstream u { server 127.0.0.1:1; server 127.0.0.1:2 PARAMETER }")]
+    public void nginx_takes_a_parameter_unless_the_table_names_another_build(string directive, string block)
+    {
+        using var directory = new ScratchDirectory();
+        var isOld = IsAsOldAsTheTable();
+        foreach (var name in NginxParameters.NamesOf(directive))
+        {
+            var isListed = NginxParameters.FindRequirement(directive, name) is null;
+            if (isListed || isOld)
+                Assert.True(isListed == ((string[])["", "=1", "=on"]).Any(value => IsKnown(name + value)), name);
+        }
+
+        bool IsKnown(string parameter)
+        {
+            var text = block.Replace("PARAMETER", parameter, StringComparison.Ordinal);
+            var refusal = Refusal(directory, parameter, text);
+            return !Regex.IsMatch(refusal, $"invalid (parameter \"{parameter}\"|\"{parameter}\" parameter)");
+        }
+    }
+
+    private static bool IsAsOldAsTheTable() =>
+        Run.Program(Programs.Path("nginx"), ["-v"]).Error.Contains("nginx/1.22.", StringComparison.Ordinal);
 
     /// <param name="block">The block that contains the directive. It is incomplete, so nginx always reports an
     /// error.</param>

@@ -10,7 +10,7 @@ public sealed class ReaderTests
 {
     private const string Module = "/usr/lib/nginx/modules/ngx_stream_module.so";
     private const string NginxFile = "/etc/nginx/stream.d/consul.conf";
-    private const string HaproxyFile = "/etc/haproxy/haproxy.cfg";
+    private const string HaproxyFile = "/etc/haproxy/consul/haproxy.cfg";
 
     private const string HaproxyScript = """
         for file; do haproxy -c -f "$file" 2>&1 | grep -E 'ALERT|WARN' | grep -v resolve | sed "s,^,$file: ,"; done

@@ -33,7 +33,7 @@ public sealed class TopologyReaderTests
         );
 
     [ConditionalTheory(Needs.Namespaces, "keepalived")]
-    [InlineData("/etc/keepalived/keepalived.conf")]
+    [InlineData("/etc/keepalived/consul/keepalived.conf")]
     public void keepalived_accepts_the_files_of_random_inventories(string file) =>
         BundleReader.Read(
             file,
@@ -41,7 +41,7 @@ public sealed class TopologyReaderTests
             for file; do
                 # What the host says when it starts: its interface. Here no user is there whom it may trust.
                 : >"${file%/*}/vip"
-                sed "s,/run/consul-vip.conf,${file%/*}/vip," "$file" >"$file.all"
+                sed "s,/run/keepalived-consul.conf,${file%/*}/vip," "$file" >"$file.all"
                 keepalived --config-test --use-file "$file.all" --log-console 2>&1 |
                     grep -vE 'insecure|Unknown interface' | sed "s,^,$file: ,"
             done

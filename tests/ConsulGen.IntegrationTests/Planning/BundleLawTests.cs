@@ -62,7 +62,7 @@ public sealed class BundleLawTests
         var plan = RiskPage.Plan(old.ToYaml(), next.ToYaml());
 
         var part = Assert.Single(plan.Unchecked, HasUnknownCause);
-        Assert.StartsWith("/etc/keepalived/keepalived.conf on lb", part.Subject, StringComparison.Ordinal);
+        Assert.StartsWith("/etc/keepalived/consul/keepalived.conf on lb", part.Subject, StringComparison.Ordinal);
         Assert.Contains("+     virtual_router_id 100", part.Lines);
     }
 

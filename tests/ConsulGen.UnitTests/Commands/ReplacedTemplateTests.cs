@@ -60,7 +60,7 @@ public sealed class ReplacedTemplateTests : IDisposable
     {
         var text = Tool.Run("template", "haproxy.cfg").Out.Replace("leastconn", "first", StringComparison.Ordinal);
         Assert.Equal(0, Build("haproxy.cfg", text).ExitCode);
-        var file = Read("hosts/dc1/lb/rootfs/etc/haproxy/haproxy.cfg");
+        var file = Read("hosts/dc1/lb/rootfs/etc/haproxy/consul/haproxy.cfg");
         Assert.Contains("\n    balance first\n", file, StringComparison.Ordinal);
     }
 

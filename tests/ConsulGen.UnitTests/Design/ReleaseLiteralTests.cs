@@ -6,8 +6,8 @@ public partial class ReleaseLiteralTests
     private static readonly string DirectoryPath =
         Path.Combine("ConsulGen.Core", "Consul", "Releases") + Path.DirectorySeparatorChar;
 
-    /// <summary>The version of SARIF.</summary>
-    private static readonly string[] Others = ["SarifFormat.cs"];
+    /// <summary>The versions of nginx and SARIF.</summary>
+    private static readonly string[] Others = ["NginxDirectives.cs", "NginxParameters.cs", "SarifFormat.cs"];
 
     [Fact]
     public void no_release_is_named_outside_of_the_directory_of_releases()

@@ -34,6 +34,7 @@ internal static partial class InventoryReference
         "backup",
         "supervisor",
         "nginx",
+        "site",
         "file",
         "secret",
         "prometheus",

@@ -13,7 +13,9 @@ const browser = await chromium.launch({
   executablePath: execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim(),
   args: ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update'],
 });
-const page = await browser.newPage();
+// As for Consul's CLI, this variable has USER:PASSWORD for a proxy in front of the API.
+const [username, password] = process.env.CONSUL_HTTP_AUTH?.split(':') ?? [];
+const page = await browser.newPage({ httpCredentials: password && { username, password } });
 const findNode = (name) => page.getByRole('link', { name }).first();
 try {
   await page.goto(`${url}/ui/dc1/nodes`, { waitUntil: 'domcontentloaded' });

@@ -11,14 +11,24 @@ internal sealed class CustomFileEmitter : IHostEmitter
 {
     public FileKind Kind => FileKind.Custom;
 
-    public IEnumerable<HostFile> Emit(Host host, Topology topology) =>
-        from custom in topology.GetCustomFiles(host)
-        let file = custom.File
-        select new HostFile(file.Path, new Content(custom.Text), file.Mode, file.Owner, file.Group)
+    public IEnumerable<HostFile> Emit(Host host, Topology topology)
+    {
+        foreach (var custom in topology.GetCustomFiles(host))
         {
-            Effect = IsReadByService(file.Path, host) ? FileEffect.Reload : FileEffect.None,
-            ExtraUnit = FindReader(file.Path),
-        };
+            var own = custom.File;
+            var path = own.Path;
+            var file = new HostFile(path, new Content(custom.Text), own.Mode, own.Owner, own.Group)
+            {
+                Effect = IsReadByService(path, host) ? FileEffect.Reload : FileEffect.None,
+                ExtraUnit = FindReader(path),
+            };
+            yield return IsReadBySite(path, host) ? SiteEmitter.MarkAsReadByNginx(file, host) : file;
+        }
+    }
+
+    private static bool IsReadBySite(string path, Host host) =>
+        host.Site is { } site
+        && (StandardDirectories.IsBelow(path, "/etc/nginx") || site.TeamFiles.Any(file => file.Path == path));
 
     private static bool IsReadByService(string path, Host host) =>
         host is LoadBalancer balancer
@@ -29,7 +39,7 @@ internal sealed class CustomFileEmitter : IHostEmitter
         path.Split('/') switch
         {
             [_, "etc", "sysctl.d", ..] => ExtraUnit.Sysctl,
-            [_, "etc", "keepalived", "keepalived.conf"] => ExtraUnit.Keepalived,
+            [_, "etc", "keepalived", "keepalived.conf"] => ExtraUnit.TeamKeepalived,
             [_, "etc", "dnsmasq.d", ..] => ExtraUnit.Dnsmasq,
             [_, "etc", "unbound", ..] => ExtraUnit.Unbound,
             _ => null,

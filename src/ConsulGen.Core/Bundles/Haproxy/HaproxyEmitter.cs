@@ -5,21 +5,33 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
 
-/// <summary>Writes the configuration of haproxy, which forwards ports of agents and checks each agent.</summary>
+/// <summary>
+/// Writes the configuration and the unit of an HAProxy instance, which forwards ports of agents and checks each agent.
+/// It runs beside the instance of the package, which can serve the team's other sites.
+/// </summary>
 internal sealed class HaproxyEmitter : ILoadBalancerEmitter
 {
+    /// <summary>In a subdirectory, because the team's instance can load each file of /etc/haproxy.</summary>
+    private const string ConfigFile = "/etc/haproxy/consul/haproxy.cfg";
+
     public BalancerSoftware Software => BalancerSoftware.Haproxy;
 
     public IEnumerable<HostFile> Emit(ImmutableArray<LoadBalancer> balancers, TemplateSet templates)
     {
         var model = new HaproxyModel(
+            ConfigFile,
             ListenerModel.FromLoadBalancers(balancers),
             balancers.SelectMany(b => b.Listeners).SelectMany(l => l.Backends).Any(a => !Address.IsIP(a.Address))
         );
-        var text = templates.Render("haproxy.cfg", Escapes.Word, model);
-        return [new HostFile($"{Software.ConfigDirectory}/haproxy.cfg", text) { Effect = FileEffect.Reload }];
+        var unit = $"{ConsulInstall.Default.UnitDir}/{Software.Unit}.service";
+        return
+        [
+            new(ConfigFile, templates.Render("haproxy.cfg", Escapes.Word, model)) { Effect = FileEffect.Reload },
+            new(unit, templates.Render("haproxy.service", Systemd.Argument, model)) { Effect = FileEffect.Restart },
+        ];
     }
 }
 
 /// <param name="HasDnsNames">Whether the address of a backend is a DNS name.</param>
-internal sealed record HaproxyModel(List<ListenerModel> Listeners, bool HasDnsNames) : ITemplateModel;
+internal sealed record HaproxyModel(string ConfigFile, List<ListenerModel> Listeners, bool HasDnsNames)
+    : ITemplateModel;

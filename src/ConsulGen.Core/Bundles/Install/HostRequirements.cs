@@ -1,5 +1,4 @@
 using ConsulGen.Core.Consul;
-using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -13,6 +12,7 @@ internal static class HostRequirements
         // The paths of nginx, Unbound and supervisor depend on the distribution. By default, they are Debian's.
         var usesDistributionPaths =
             host is LoadBalancer { Kind.UsesDistributionPaths: true }
+            || host.Site is not null
             || agent?.Resolver == DnsResolver.Unbound
             || agent is { Install.Supervisor: true, SupervisorDirectory: null };
         yield return ("os_family", (host.OsFamily ?? (usesDistributionPaths ? OsFamily.Debian : null))?.ToWord());
@@ -20,20 +20,6 @@ internal static class HostRequirements
             yield return ("program", program);
         if (RunsEnvoy(agent) && EnvoyVersions.For(agent!.Version) is { } envoy)
             yield return ("envoy", $"{envoy.Oldest} {envoy.Newest}");
-        if (host is not LoadBalancer balancer)
-            yield break;
-        // The boolean is that of fedora-selinux/selinux-policy.
-        yield return ("selinux_boolean", balancer.Vip is null ? null : "keepalived_connect_any");
-        yield return ("selinux_boolean", balancer.Kind.SelinuxBoolean);
-        if (balancer.Kind == BalancerSoftware.Nginx)
-            yield return ("nginx_include", NginxEmitter.IncludeFile(host));
-        if (!balancer.Kind.NeedsSelinuxPorts)
-            yield break;
-        foreach (var listener in balancer.Listeners)
-        {
-            yield return ("selinux_port", $"tcp {listener.Port}");
-            yield return ("selinux_port", balancer.AnswersUdp(listener) ? $"udp {listener.Port}" : null);
-        }
     }
 
     public static bool RunsEnvoy(Agent? agent) => agent?.Apps.Any(app => app.Preset == AppPreset.Envoy) is true;
@@ -54,7 +40,8 @@ internal static class HostRequirements
         }
 
         yield return host is LoadBalancer { Software: var proxy } ? $"{proxy} {proxy}" : null;
-        yield return units.Contains(ExtraUnit.Keepalived) ? "keepalived keepalived" : null;
+        yield return units.Contains(ExtraUnit.Nginx) ? "nginx nginx" : null;
+        yield return units.Overlaps([ExtraUnit.Keepalived, ExtraUnit.TeamKeepalived]) ? "keepalived keepalived" : null;
         yield return units.Contains(ExtraUnit.Dnsmasq) ? "dnsmasq dnsmasq" : null;
         yield return units.Contains(ExtraUnit.Unbound) ? "unbound unbound" : null;
         yield return agent?.Resolver == DnsResolver.SystemdResolved ? "resolvectl systemd-resolved" : null;

@@ -54,7 +54,7 @@ internal static class InstallConf
             Set(text, "dns_forward", $"{resolver.ToWord()} {name} {dns.Address} {dns.Port}");
         }
 
-        AppendFiles(text, agent, files);
+        AppendFiles(text, agent, topology, files);
         foreach (var (app, file, action) in AppFile.ListFor(agent, topology))
             Set(text, "app_file", $"{app.Name} {action} {file.Path}");
         foreach (var app in agent.Apps.Where(app => app.Preset == AppPreset.Envoy))
@@ -64,7 +64,8 @@ internal static class InstallConf
         // The files that the agent reads and the bundle doesn't have.
         var paths = common
             .RequiredFiles.Union(secrets.Where(s => s.Source == SecretSource.File).Select(s => s.Text))
-            .Union(copies.Select(copy => copy.Path).OfType<string>());
+            .Union(copies.Select(copy => copy.Path).OfType<string>())
+            .Except([SiteUpstream.GetCaPath(agent)]);
         foreach (var path in paths.Where(path => !files.Exists(f => f.Path == path)))
         {
             var (mode, group, isForApp) = AgentPaths.AccessOfSecret(agent, path, secrets.Exists(s => s.Text == path));
@@ -112,19 +113,20 @@ internal static class InstallConf
         Set(text, "version", pool.Version.ToString());
         Set(text, "install", pool.Install.Method.ToWord());
         Set(text, "program", "python3 python3");
-        AppendFiles(text, pool, files);
+        AppendFiles(text, pool, topology, files);
         return text;
     }
 
     public static StringBuilder Create(LoadBalancer balancer, Topology topology, List<HostFile> files)
     {
         var copies = topology.RequiredSecrets.For(balancer);
-        var text = AppendHead(balancer, topology, "load_balancer", balancer.Software, new FirewallUnit(balancer).Unit);
-        foreach (var port in balancer.Listeners.Select(l => $"{l.Port}").Distinct())
+        var text = AppendHead(balancer, topology, "load_balancer", balancer.Software, balancer.Unit);
+        var listeners = topology.Managed.MachineOf(balancer).LoadBalancers.SelectMany(other => other.Listeners);
+        foreach (var port in listeners.Select(listener => $"{listener.Port}").Distinct())
             Set(text, "listens", port);
-        AppendFiles(text, balancer, files);
-        // The only secret of a load balancer is the password of keepalived.
-        foreach (var copy in copies)
+        AppendFiles(text, balancer, topology, files);
+        // Besides the CA of a site, the only secret of a load balancer is the password of keepalived.
+        foreach (var copy in copies.Where(copy => copy.Reference != SecretReference.Ca))
             Set(text, "secret_file", $"0600 root root {ExtraUnit.Keepalived.Name} {copy.Path}");
         AppendSources(text, copies);
         return text;
@@ -151,7 +153,7 @@ internal static class InstallConf
         return text;
     }
 
-    private static void AppendFiles(StringBuilder text, Host host, List<HostFile> files)
+    private static void AppendFiles(StringBuilder text, Host host, Topology topology, List<HostFile> files)
     {
         foreach (var file in files)
         {
@@ -161,7 +163,7 @@ internal static class InstallConf
 
         foreach (var (name, kind) in files.Select(f => f.ExtraUnit).OfType<ExtraUnit>().Distinct())
             Set(text, "extra_unit", $"{name} {kind.ToString().ToLowerInvariant()}");
-        foreach (var (name, value) in HostRequirements.List(host, files))
+        foreach (var (name, value) in HostRequirements.List(host, files).Concat(ProxyConf.List(host, topology, files)))
             Set(text, name, value);
         if (host.Firewall is not { Tool: var tool })
             return;

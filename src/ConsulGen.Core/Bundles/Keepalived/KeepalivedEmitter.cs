@@ -6,11 +6,14 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>
-/// Writes the configuration of keepalived, which moves a shared address to the first machine whose proxy reaches an
-/// agent.
+/// Writes the configuration and the unit of a keepalived instance, which moves a shared address to the first machine
+/// whose proxy reaches an agent. It runs beside the instance of the package, which can hold the team's own addresses.
 /// </summary>
 internal sealed class KeepalivedEmitter : IHostEmitter
 {
+    /// <summary>In a subdirectory, because the team's configuration can include each file of /etc/keepalived.</summary>
+    public const string ConfigFile = "/etc/keepalived/consul/keepalived.conf";
+
     /// <summary>The priority of the first machine. Each later machine gets one less.</summary>
     private const int MaxPriority = 200;
 
@@ -27,17 +30,19 @@ internal sealed class KeepalivedEmitter : IHostEmitter
         var path = first.ScriptDir + "/consul-vip";
         var templates = topology.TemplatesFor(first);
         var model = CreateModel(balancer, topology, path);
-        var script = new VipScriptModel(path, host.Address, VipPassword.FileOf(topology) ?? "", Address.IsIPv4(vip));
+        var password = VipPassword.FileOf(topology) ?? "";
+        var script = new VipScriptModel(path, ConfigFile, host.Address, password, Address.IsIPv4(vip));
+        var unit = $"{ConsulInstall.Default.UnitDir}/{ExtraUnit.Keepalived.Name}";
         return
         [
-            new("/etc/keepalived/keepalived.conf", templates.Render("keepalived.conf", Escapes.Word, model))
+            new(ConfigFile, templates.Render("keepalived.conf", Escapes.Word, model))
             {
                 ExtraUnit = ExtraUnit.Keepalived,
             },
-            new(
-                "/etc/systemd/system/keepalived.service.d/consul.conf",
-                templates.Render("keepalived-drop-in.conf", Systemd.Argument, script)
-            ),
+            new(unit, templates.Render("keepalived.service", Systemd.Argument, script))
+            {
+                ExtraUnit = ExtraUnit.Keepalived,
+            },
             // The script names the file of the password, which keepalived reads only when it starts.
             new(path, templates.Render("keepalived-vip.sh", Shell.Quote, script), "0755")
             {
@@ -88,7 +93,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
     /// same ID, so the second one gets the next free ID, on all machines that share it. Peers are named, so other
     /// networks may use the same IDs.
     /// </summary>
-    private static int RouterId(string vip, Topology topology)
+    public static int RouterId(string vip, Topology topology)
     {
         var ids = new Dictionary<string, int>();
         foreach (var sharing in topology.LoadBalancers.Where(b => b.Vip is not null).GroupBy(b => b.PublicAddress))
@@ -131,4 +136,10 @@ internal sealed record VrrpCheckModel(string Name, string? Listener, int? Port) 
 
 /// <param name="PasswordFile">Empty without a password.</param>
 /// <param name="IsIpv4">Whether the shared address is an IPv4 address.</param>
-internal sealed record VipScriptModel(string Script, string Address, string PasswordFile, bool IsIpv4) : ITemplateModel;
+internal sealed record VipScriptModel(
+    string Script,
+    string ConfigFile,
+    string Address,
+    string PasswordFile,
+    bool IsIpv4
+) : ITemplateModel;

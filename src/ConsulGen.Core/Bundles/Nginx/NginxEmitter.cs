@@ -12,6 +12,10 @@ internal sealed class NginxEmitter : ILoadBalancerEmitter
 {
     public const string SysctlFile = "/etc/sysctl.d/60-consul-nginx.conf";
 
+    public const string StreamFile = "/etc/nginx/stream.d/consul.conf";
+
+    private const string DropInFile = "/etc/systemd/system/nginx.service.d/consulgen-restart.conf";
+
     /// <summary>The key below <c>upstream</c> for parameters of each server.</summary>
     private const string ServerKey = "server";
 
@@ -33,7 +37,7 @@ internal sealed class NginxEmitter : ILoadBalancerEmitter
     {
         // Skip listeners without a backend, because nginx rejects an empty upstream. The rule listener-without-backend
         // reports them.
-        var listeners = ListenerModel.FromLoadBalancers(balancers).FindAll(l => l.Backends.Any());
+        var listeners = ListenerModel.FromLoadBalancers(balancers).FindAll(l => l.Backends.Count > 0);
         var model = new NginxModel(listeners, balancers.Length > 1);
         var streams = Parse(Render("nginx.conf"), templates);
         foreach (var listener in listeners)
@@ -44,8 +48,9 @@ internal sealed class NginxEmitter : ILoadBalancerEmitter
 
         return
         [
-            new($"{Software.ConfigDirectory}/stream.d/consul.conf", $"{streams}") { Effect = FileEffect.Reload },
+            new(StreamFile, $"{streams}") { Effect = FileEffect.Reload },
             new(IncludeFile(balancers[0]), Render("nginx-include.conf")) { Effect = FileEffect.Reload },
+            new(DropInFile, Render("nginx-drop-in.conf")),
             new(SysctlFile, Render("nginx-sysctl.conf")) { ExtraUnit = ExtraUnit.Sysctl },
         ];
 

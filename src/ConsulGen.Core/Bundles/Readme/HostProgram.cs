@@ -10,6 +10,16 @@ namespace ConsulGen.Core.Bundles;
 /// <param name="Purpose">Sentences in Markdown.</param>
 internal sealed record HostProgram(string Name, string Hosts, string Purpose) : ITemplateModel
 {
+    private const string Haproxy = "An own instance of HAProxy. It forwards connections to the agents.";
+
+    private const string HaproxyHash =
+        "Give all load balancers the same version: 3.0.11 of Debian 13 sends most callers to another agent than 2.6 "
+        + "and 3.2 do, and their heartbeats then fail.";
+
+    private const string NginxStreams =
+        "Forwards connections to the agents, beside its other sites. A deployment only reloads it. A drop-in makes "
+        + "systemd restart it after a failure.";
+
     private const string NginxKeepalive =
         "Shortens TCP keepalive from 2 hours to 30 seconds **for the whole machine**, so that nginx notices a server "
         + "that has lost its power. nginx can't set that time for its own connections.";
@@ -28,6 +38,13 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
             : [.. ListFor((LoadBalancer)host)];
         foreach (var program in own)
             yield return program;
+        if (host.Site is { } site)
+            yield return ("nginx", DescribeSite(host, site));
+        if (host.IsRedHat && (host is LoadBalancer || host.Site is not null))
+            yield return (
+                "SELinux",
+                "If it is on, its policy lets the proxy connect anywhere, **on the whole machine**."
+            );
         if (host.Firewall is not null)
             yield return (ExtraUnit.ForFirewall(host).Name, "Loads the firewall rules for Consul's ports.");
         if (host.Firewall?.Tool == FirewallTool.Nftables)
@@ -66,19 +83,31 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
 
     private static IEnumerable<(string Name, string Purpose)> ListFor(LoadBalancer balancer)
     {
-        yield return (balancer.Software, "Forwards connections to the agents.");
         if (balancer.Kind == BalancerSoftware.Nginx)
+        {
+            yield return (balancer.Kind.Unit, NginxStreams);
             yield return (NginxEmitter.SysctlFile, NginxKeepalive);
-        if (balancer.IsRedHat)
-            yield return (
-                "SELinux",
-                "If it is on, its policy lets the proxy connect anywhere, **on the whole machine**."
-            );
+        }
+        else
+        {
+            var pinsCallers = balancer.Listeners.Any(balancer.PinsCallers);
+            yield return (balancer.Kind.Unit, pinsCallers ? $"{Haproxy} {HaproxyHash}" : Haproxy);
+        }
+
         if (balancer.Vip is not null)
             yield return (
-                "keepalived",
-                "Moves the shared address to a load balancer that works. Its file in `/etc/sysctl.d` lets programs "
-                    + "**on the whole machine** listen on addresses that the machine doesn't have."
+                ExtraUnit.Keepalived.Name,
+                "An own instance of keepalived. It moves the shared address to a load balancer that works. Its file "
+                    + "in `/etc/sysctl.d` lets programs **on the whole machine** listen on addresses that the machine "
+                    + "doesn't have."
             );
+    }
+
+    private static string DescribeSite(Host host, Site site)
+    {
+        var text = $"Serves Consul at {Markdown.Code(site.ListUrls(host).First())}, beside its other sites.";
+        var installed = host.CustomFiles.Select(file => file.Path);
+        var paths = site.TeamFiles.Select(file => file.Path).Except(installed).ToList();
+        return paths.Count == 0 ? text : $"{text} You provide {string.Join(", ", paths.Select(Markdown.Code))}.";
     }
 }

@@ -215,6 +215,10 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
     {
         if (host is LoadBalancer balancer)
             yield return balancer.Kind.Packages;
+        if (host is Agent { Site: not null })
+            yield return "nginx";
+        if (host.Site is { HasTls: true })
+            yield return "openssl";
         if (host is LoadBalancer { Vip: not null })
             yield return "keepalived";
         if (host is Agent { IsServer: true } or { Pool: not null })

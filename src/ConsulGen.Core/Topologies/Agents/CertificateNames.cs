@@ -20,7 +20,7 @@ public static class CertificateNames
         var datacenter = agent.Datacenter.ToLowerInvariant();
         var domain = DnsService.DomainOf(agent);
         var names = new List<string>();
-        Add($"{agent.Role}.{datacenter}.{domain}");
+        Add(GetRoleName(agent));
         if (agent.IsServer && agent.Mesh.FederatesThroughGateways)
             Add($"{agent.NodeName}.server.{datacenter}.{domain}");
         Add(agent.NodeName);
@@ -60,6 +60,10 @@ public static class CertificateNames
             return Address.IsName(name) ? Dns(name) : null;
         }
     }
+
+    /// <summary>The name that all agents with this role in this datacenter have: <c>server.dc1.consul</c>.</summary>
+    public static string GetRoleName(Agent agent) =>
+        $"{agent.Role}.{agent.Datacenter.ToLowerInvariant()}.{DnsService.DomainOf(agent)}";
 
     /// <summary>
     /// Whether the name would let its holder act as a server of a datacenter in which it is none. Names below

@@ -19,6 +19,8 @@ public sealed record HttpApi
     /// <summary>The file or directory with the CA of the API's certificate. Null without TLS.</summary>
     public string? Ca { get; private init; }
 
+    public bool HasTls { get; private init; }
+
     public bool CaIsDirectory { get; private init; }
 
     /// <summary>The client certificate that the API requires. Null if it requires none.</summary>
@@ -89,6 +91,7 @@ public sealed record HttpApi
         {
             Address = address,
             IsGuessed = guessed,
+            HasTls = true,
             Ca = file ?? directory,
             CaIsDirectory = file is null,
             Client = tls.VerifyIncoming(TlsSettings.Https) is null ? null : FindClientFiles(),

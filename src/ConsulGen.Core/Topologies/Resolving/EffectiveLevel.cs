@@ -47,6 +47,9 @@ internal sealed class EffectiveLevel(MapValue settings)
             settings["ui"] as MapValue
         );
 
+    /// <summary>The <c>site</c>, which turns on an agent's UI. Null without one, and with <c>ui: false</c>.</summary>
+    public MapValue? SiteWithUi { get; } = settings["ui"] is ScalarValue ? null : settings[Site.Key] as MapValue;
+
     /// <summary>The host's DNS resolver that forwards names to the agent.</summary>
     public ScalarValue? DnsForward { get; } = settings["dns_forward"] as ScalarValue;
 

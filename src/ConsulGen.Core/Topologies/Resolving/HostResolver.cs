@@ -15,6 +15,7 @@ internal sealed class HostResolver
     private readonly InstallReader _installs;
     private readonly ExpandedTypes _types;
     private readonly HostTasksReader _hostTasks;
+    private readonly SiteReader _sites;
     private readonly AppReader _apps;
     private readonly CustomFileReader _files;
     private readonly HostSecrets _secrets;
@@ -41,6 +42,7 @@ internal sealed class HostResolver
         _installs = new InstallReader(Findings);
         _types = new ExpandedTypes(Findings);
         _hostTasks = new HostTasksReader(Findings);
+        _sites = new SiteReader(Findings);
         _apps = new AppReader(Findings);
         _files = new CustomFileReader(Findings);
         _secrets = new HostSecrets(inventory.Secrets, Findings);
@@ -149,7 +151,8 @@ internal sealed class HostResolver
         // A client gets the web UI only if its role, its group or the host itself sets `ui`.
         if (blocks.Ui is not null && !isServer && !SetsUi(host.Level, datacenter.Level))
             blocks = blocks with { Ui = null };
-        var declared = blocks.AreUnset ? level.GetAgent(install.Version) : ApplyPresets(draft, blocks, install);
+        var hasPresets = !blocks.AreUnset || level.SiteWithUi is not null;
+        var declared = hasPresets ? ApplyPresets(draft, blocks, install) : level.GetAgent(install.Version);
         placeholders.HasExpandedCollection = false;
         var agent = Expand(declared, placeholders);
         // If a placeholder stood for a whole list or map, keep the expanded settings as the declared ones. Otherwise,
@@ -209,7 +212,8 @@ internal sealed class HostResolver
             ExpandText(level.Agent["client_addr"]) ?? "",
             ExpandText(AclSettings.PrimaryIn(level.Agent))
         );
-        return _security.ApplyPresets(level.GetAgent(install.Version), blocks, datacenter, security);
+        var declared = level.GetAgent(install.Version);
+        return _security.ApplyPresets(declared, blocks, level.SiteWithUi, datacenter, security);
 
         string? ExpandText(Value? value) => value is ScalarValue scalar ? Text(placeholders.Expand(scalar)) : null;
     }
@@ -246,6 +250,9 @@ internal sealed class HostResolver
     /// <summary>Resolves a host's firewall. Null for an unmanaged host.</summary>
     public Firewall? Firewall(Draft draft) =>
         draft.Level.IsManaged ? _hostTasks.Firewall(draft.Level.Firewall, draft.Placeholders) : null;
+
+    /// <inheritdoc cref="SiteReader.Read(EffectiveLevel, Placeholders)"/>
+    public Site? Site(Draft draft) => _sites.Read(draft.Level, draft.Placeholders);
 
     /// <summary>The shared address of a load balancer. Null if it has none, or an invalid one.</summary>
     public ScalarValue? Vip(Draft draft)
@@ -306,6 +313,7 @@ internal sealed class HostResolver
             IsManaged = draft.Level.IsManaged,
             Pool = draft.Pool,
             Firewall = Firewall(draft),
+            Site = Site(draft),
             // Without variables, avoid a function that would keep each host's placeholders in memory.
             Vars = draft.Level.Vars.IsEmpty ? () => MapValue.Empty : draft.Placeholders.Vars,
             DnsForward = resolver,

@@ -284,6 +284,22 @@ public sealed class TopologyResolver
     private static LoadBalancer LoadBalancer(Draft draft, ImmutableArray<Agent> agents, HostResolver resolver)
     {
         var ports = Ports.Resolve(true, ConsulVersion.Newest, draft.Expanded.Map("ports"), draft.PortSet, 0);
+        var software = BalancerSoftware.Parse(draft.Level.Software?.Text);
+        var balancer = new LoadBalancer(draft.Host.Name, draft.Datacenter.Name, draft.Address, draft.Host.Span)
+        {
+            AddressSpan = draft.Host.Address?.Span ?? draft.Host.Span,
+            Network = draft.Network,
+            Sources = draft.Sources,
+            IsManaged = draft.Level.IsManaged,
+            Firewall = resolver.Firewall(draft),
+            Site = resolver.Site(draft),
+            Vars = draft.Placeholders.Vars,
+            CustomFiles = resolver.CustomFiles(draft),
+            Settings = draft.Placeholders.Expand(draft.Level.GetCopiedSettings(software.HostKind)),
+            Kind = software,
+            InheritedBinary = draft.Level.Consul.Text("binary"),
+            Vip = resolver.Vip(draft),
+        };
         var listeners = ImmutableArray.CreateBuilder<Listener>();
         foreach (var role in new[] { Role.Server, Role.Client })
         {
@@ -294,18 +310,23 @@ public sealed class TopologyResolver
             {
                 ImmutableArray<Agent> backends =
                 [.. agents.Where(a => a.Role == role && a.Ports[name.Name].IsOpen && a.Address.Length > 0)];
-                var port = PortOf(name, backends) + draft.Offset;
+                var sockets = NginxOverrides.ListSockets(balancer.Nginx, name);
+                var port = sockets.Count > 0 ? sockets[0].Port : PortOf(name, backends) + draft.Offset;
+                var ownBinds = sockets.Where(socket => socket.Port == port).Select(socket => socket.Address);
                 var servesApi = name.Name is "http" or "https" && !backends.IsEmpty;
                 // Clients forward blocking queries to the servers, so the servers' time limits count too.
                 var answering = agents.Where(a => a.IsServer).Concat(backends);
                 listeners.Add(
                     new Listener(name, port, role, backends, wanted[name.Name].First().Span)
                     {
+                        Binds = sockets.Count > 0 ? [.. ownBinds] : balancer.Addresses,
                         LongestQuerySeconds = servesApi ? answering.Max(a => a.LongestQueryTime) : 0,
                     }
                 );
             }
         }
+
+        return HostSettingsReader.ReadCommonSettings(balancer with { Listeners = listeners.ToImmutable() });
 
         // By default, a load balancer uses the same port as its agents.
         int PortOf(PortName name, ImmutableArray<Agent> backends)
@@ -317,24 +338,6 @@ public sealed class TopologyResolver
                 return ports[name.Name].Number;
             return name.Standard;
         }
-
-        var software = BalancerSoftware.Parse(draft.Level.Software?.Text);
-        var balancer = new LoadBalancer(draft.Host.Name, draft.Datacenter.Name, draft.Address, draft.Host.Span)
-        {
-            AddressSpan = draft.Host.Address?.Span ?? draft.Host.Span,
-            Network = draft.Network,
-            Sources = draft.Sources,
-            IsManaged = draft.Level.IsManaged,
-            Firewall = resolver.Firewall(draft),
-            Vars = draft.Placeholders.Vars,
-            CustomFiles = resolver.CustomFiles(draft),
-            Listeners = listeners.ToImmutable(),
-            Settings = draft.Placeholders.Expand(draft.Level.GetCopiedSettings(software.HostKind)),
-            Kind = software,
-            InheritedBinary = draft.Level.Consul.Text("binary"),
-            Vip = resolver.Vip(draft),
-        };
-        return HostSettingsReader.ReadCommonSettings(balancer);
     }
 
     private void CheckSecretNames(IEnumerable<Agent> agents)

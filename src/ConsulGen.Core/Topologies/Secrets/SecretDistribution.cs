@@ -25,6 +25,7 @@ internal sealed class SecretDistribution
         foreach (var agent in agents)
             AddValues(agent);
         AddVipPassword();
+        AddCaOfSites();
         if (NeedsCa || _values.Count > 0)
             _values[SecretReference.StateKey] = new RequiredValue(SecretKind.StateKey, SecretReference.StateKey, null);
     }
@@ -138,6 +139,19 @@ internal sealed class SecretDistribution
             : SecretReference.InGroup(SecretFiles.Values, name);
         _values.TryAdd(reference, new RequiredValue(kind, reference, secret));
         return reference;
+    }
+
+    /// <summary>The load balancers of a machine share their files, so each gets the CA for all their sites.</summary>
+    private void AddCaOfSites()
+    {
+        foreach (var host in _cluster.Datacenters.SelectMany(datacenter => datacenter.Hosts))
+        {
+            if (!host.IsManaged || SiteUpstream.Find(host) is not { UsesClusterCa: true })
+                continue;
+            IEnumerable<Host> users = host is LoadBalancer ? _topology.Managed.MachineOf(host).LoadBalancers : [host];
+            foreach (var user in users)
+                AddCopy(user, new SecretCopy(SecretReference.Ca, SiteUpstream.GetCaPath(host)));
+        }
     }
 
     private void AddVipPassword()

@@ -18,7 +18,7 @@ internal sealed class PortCollision : LintRule
                 .ThenBy(h => h.Name, NaturalOrder.Instance)
                 .ToList();
             var claims = hosts.SelectMany(h => PortBinding.Find(h).Concat(PortBinding.FindForProxies(h, mesh)));
-            CheckMachine([.. claims], report);
+            CheckMachine([.. claims, .. PortBinding.FindForSites(hosts)], report);
             CheckSidecars(
                 hosts.OfType<Agent>().Where(a => a.Services.Any(s => PortRange.IsChosenByConsul(s.Definition))),
                 report
@@ -34,13 +34,13 @@ internal sealed class PortCollision : LintRule
 
     /// <summary>
     /// Whether a host that is alone on its machine needs a check. Most agents don't, because their ports differ and
-    /// they have no proxies.
+    /// they have no proxies and no site.
     /// </summary>
     private static bool MayCollide(Host host, ServiceMesh mesh)
     {
         if (host.Address.Length == 0)
             return false;
-        return host is not Agent agent || !agent.Ports.AreDistinct || mesh.ProxiesOf(agent).Any();
+        return host is not Agent { Site: null } agent || !agent.Ports.AreDistinct || mesh.ProxiesOf(agent).Any();
     }
 
     private static bool UsesLocalPort(MapValue service, int port) =>

@@ -9,7 +9,7 @@ internal sealed class UiUnreachable : LintRule
     {
         foreach (var datacenter in topology.Datacenters)
             foreach (var agent in datacenter.Agents)
-                if (agent.Security.Ui is { } ui && FindObstacle(agent, datacenter) is { } obstacle)
+                if (agent is { Security.Ui: { } ui, Site: null } && FindObstacle(agent, datacenter) is { } obstacle)
                     report(
                         ui.Span,
                         $"Browsers on other machines can't open the web UI, because {obstacle.Reason}.",

@@ -23,5 +23,22 @@ internal sealed class ConnectionLimitBehindProxy : LintRule
                     + $"1000."
             );
         }
+
+        // The site of a load balancer uses the agents of a listener, for which there is a finding already.
+        var sites =
+            from agent in topology.Agents
+            where SiteUpstream.Find(agent) is not null && HttpApi.FromAgent(agent)!.Socket is null
+            let connection = new Connection(ConnectionPurpose.Forwarding, agent, SiteUpstream.Find(agent)!.Scheme)
+            where connection is { Limit: not null, LimitSetting: null }
+            group connection by agent.Site!.Span;
+        foreach (var limited in sites)
+            report(
+                limited.Key,
+                $"This site can open only {limited.First().Limit} connections to its agent "
+                    + $"({HostList.Summarize([.. limited.Select(c => c.Agent)])}). All its users share this limit "
+                    + $"with the programs on the host, because the agent sees only one address.",
+                $"Beside `site`, set `agent.limits.http_max_conns_per_client` to the total that all users need, such "
+                    + $"as 1000."
+            );
     }
 }

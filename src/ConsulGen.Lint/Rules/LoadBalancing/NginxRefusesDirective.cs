@@ -20,7 +20,11 @@ internal sealed class NginxRefusesDirective : LintRule
                     continue;
                 var places = NginxDirectives.SpansOf(directive.Key).ToList();
                 if (places.Contains(place))
+                {
+                    CheckParameters(directive, report);
                     continue;
+                }
+
                 report(
                     directive.KeySpan,
                     places.Count == 0
@@ -33,13 +37,26 @@ internal sealed class NginxRefusesDirective : LintRule
             }
     }
 
+    private static void CheckParameters(Entry directive, Report report)
+    {
+        var known = NginxParameters.NamesOf(directive.Key).ToList();
+        // The rule invalid-override reports other characters.
+        var names = NginxParameters.List(directive).Where(parameter => PlainWord.IsMadeOf(parameter.Name, "_.:-"));
+        foreach (var (name, value) in names.Where(parameter => !known.Contains(parameter.Name)))
+            report(
+                value.Span,
+                $"nginx doesn't start, because `{directive.Key}` has no parameter `{name.Truncate()}` in streams.",
+                Suggestion.Ask(name, known) ?? $"Use only these parameters: {string.Join(", ", known)}."
+            );
+    }
+
     private static string Help(string directive, List<NginxContext> places) =>
         places switch
         {
             [] when directive is "proxy_read_timeout" or "proxy_send_timeout" =>
                 "Use `proxy_timeout`, which covers both reads and writes.",
             [] when Suggestion.For(directive, NginxDirectives.All) is { } close => $"Did you mean `{close}`?",
-            [] => "Remove it. Directives for HTTP don't work here.",
+            [] => "Remove it. Directives for HTTP work only in a `site`, in a file that `site.include` names.",
             [NginxContext.Upstream] => $"Move it into `{NginxOverrides.Upstream}`.",
             [NginxContext.Server] => $"Move it out of `{NginxOverrides.Upstream}`.",
             _ => "Write it to your own file in /etc/nginx/stream.d.",

@@ -45,6 +45,8 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
             Reject(agent.Config["skip_leave_on_interrupt"], "skip_leave_on_interrupt", "its clients could never leave");
         if (!agent.IsManaged)
             Reject(agent.Sources.Managed, "managed: false", "ConsulGen writes its files");
+        if (agent.Site is { } site)
+            Reject(site.Source, "site", "nothing checks on its machines that the site harms no other one");
         if (!agent.Install.Systemd)
             Reject(agent.Install.Source["service_manager"], "service_manager", "its machines boot with systemd");
         if (pool.Source["secrets_command"] is not null && pool.Source["secrets_file"] is { } file)

@@ -19,5 +19,14 @@ internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
                 "Set `tls: { https: true }`. Plain HTTP is then available only on the host itself."
             );
         }
+
+        foreach (var site in topology.Hosts.Select(host => host.Site).OfType<Site>().DistinctBy(site => site.Span))
+            if (!site.HasTls)
+                report(
+                    site.Span,
+                    $"The site serves the API on port {site.Port}, without TLS. Attackers on the network can read "
+                        + $"passwords, tokens and data.",
+                    "Set `site.ssl_certificate` and `site.ssl_certificate_key`."
+                );
     }
 }

@@ -10,7 +10,7 @@ internal sealed class ScriptChecksOverApi() : DatacenterRule(isForProduction: tr
     {
         var agents = datacenter.Agents.Where(a => a.Config.Flag("enable_script_checks") is true);
         // The rule remote-script-checks reports the agents on which anyone in the network can register a check.
-        foreach (var agent in agents.Where(a => RemoteScriptChecks.FindOpenPort(a, datacenter) is null))
+        foreach (var agent in agents.Where(a => RemoteScriptChecks.FindOpenWay(a, datacenter) is null))
             report(
                 agent.SpanOf(agent.Config["enable_script_checks"]),
                 $"Each {(AnonymousAccess.FromAgent(agent, datacenter).ControlsAgent ? "local user" : "token")} that "

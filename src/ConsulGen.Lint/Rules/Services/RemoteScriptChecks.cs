@@ -9,12 +9,22 @@ internal sealed class RemoteScriptChecks : DatacenterRule
 {
     private const string Local = "enable_local_script_checks";
 
-    /// <summary>Finds a port at which anyone on the network can register a check. Null if there is none.</summary>
-    public static string? FindOpenPort(Agent agent, Datacenter datacenter) =>
-        AnonymousAccess.FromAgent(agent, datacenter).ControlsAgent
-        && agent.Config.At("http_config", "allow_write_http_from") is null
-            ? ((string[])["http", "https"]).FirstOrDefault(port => Listening.IsOpen(agent, port))
+    /// <summary>
+    /// Names the way by which anyone on the network can register a check, such as "the agent's HTTP port". Null if
+    /// there is none.
+    /// </summary>
+    public static string? FindOpenWay(Agent agent, Datacenter datacenter)
+    {
+        if (!AnonymousAccess.FromAgent(agent, datacenter).ControlsAgent)
+            return null;
+        var port = ((string[])["http", "https"]).FirstOrDefault(name => Listening.IsOpen(agent, name));
+        if (port is not null && !WriteAllowList.IsSet(agent))
+            return $"the agent's {port.ToUpperInvariant()} port";
+        var proxies = datacenter.LoadBalancers.Prepend<Host>(agent);
+        return proxies.Any(proxy => SiteUpstream.Leads(proxy, agent) && WriteAllowList.LetsSiteWrite(agent, proxy))
+            ? "the site"
             : null;
+    }
 
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -26,12 +36,12 @@ internal sealed class RemoteScriptChecks : DatacenterRule
     {
         if (agent.Config["enable_script_checks"] is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } setting)
             return;
-        if (FindOpenPort(agent, datacenter) is not { } port)
+        if (FindOpenWay(agent, datacenter) is not { } way)
             return;
         var hasAcls = agent.Acl.IsOn && !AnonymousAccess.ServersLackAcls(datacenter);
         report(
             setting.Span.SpanOr(agent),
-            $"Anyone who can reach the agent's {port.ToUpperInvariant()} port can run commands on the host, "
+            $"Anyone who can reach {way} can run commands on the host, "
                 + $"because `enable_script_checks` is on and "
                 + $"{(hasAcls ? "the agent's ACLs allow by default" : "the agent checks no ACLs")}.",
             AgentKeys.Instance.Find(Local) is { } local && local.IsKnownTo(agent.Version)

@@ -86,6 +86,7 @@ internal sealed class LoadBalancerMoved : RiskRule
     private static IEnumerable<Endpoint> Endpoints(LoadBalancer balancer) =>
         from address in balancer.Addresses
         from listener in balancer.Listeners
+        where listener.Binds.Any(bind => bind == address || Core.Consul.Address.IsAny(bind))
         where !listener.Backends.IsEmpty
         from transport in balancer.AnswersUdp(listener) ? (string[])["tcp", "udp"] : ["tcp"]
         select new Endpoint(

@@ -6,7 +6,7 @@ during 'Ansible cannot reach a server' lose_host
 restart_proxies() {
     apply & local deployment=$!
     while [[ -d /proc/$deployment ]]; do
-        for host in lb1 lb2; do on $host 'systemctl restart haproxy'; sleep 3; done
+        for host in lb1 lb2; do on $host 'systemctl restart consul-haproxy'; sleep 3; done
     done
     wait $deployment && check_promise
 }

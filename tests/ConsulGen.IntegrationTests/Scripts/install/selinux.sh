@@ -1,12 +1,12 @@
 # shellcheck shell=bash
 # InstallTests runs this script.
-run() { lb/install.sh "$1" --porcelain lb/hosts/dc1/lb1 2>&1 | grep -E '^(lacks|manual|problem|summary)'; }
+run() { lb/install.sh "$1" --porcelain lb/hosts/dc1/lb1 2>&1 | grep -E '^(lb1:|manual|problem|summary)'; }
 program() { printf '#!/bin/sh\n%s\n' "$2" >"/usr/local/bin/$1" && chmod 755 "/usr/local/bin/$1"; }
 mkdir -p /etc/nginx/modules-enabled /var/{log,lib}/nginx
 echo 'user root; pid /run/nginx.pid; events {}' >/etc/nginx/nginx.conf
-run check | cut -d. -f1
+run check | sed 's/ Nothing was changed.*//'
 sed -i '1i include /etc/nginx/modules-enabled/*.conf;' /etc/nginx/nginx.conf
-run check | cut -d. -f1
+run check | sed 's/ Nothing was changed.*//'
 echo 'load_module /usr/lib/nginx/modules/ngx_stream_module.so;' >/etc/nginx/modules-enabled/50.conf
 touch /root/booleans
 echo 'other_port_t tcp 80, 8500' >/root/ports

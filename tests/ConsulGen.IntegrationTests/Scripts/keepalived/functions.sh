@@ -16,5 +16,6 @@ balance() { # MACHINE ADDRESS
         sysctl -q -p etc/sysctl.d/*
         nginx -c "$0/nginx.conf" -e stderr &
         /usr/local/sbin/consul-vip prepare &&
-            exec keepalived --dont-fork --log-console' "$root" >"$root"/log 2>&1 &
+            exec keepalived --dont-fork --log-console -f /etc/keepalived/consul/keepalived.conf' \
+        "$root" >"$root"/log 2>&1 &
 }

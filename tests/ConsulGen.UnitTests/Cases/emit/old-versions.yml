@@ -10,7 +10,7 @@
 # snapshot install: */down-gw/install.conf#^(user|group|api|directory)=|User
 # snapshot install: !*/up-c1/install.conf#^(file|directory|source|secret_file)=
 # snapshot apps: */up-?1/*-apps/*
-# snapshot load-balancers: */up-lb1/*/haproxy.cfg */up-lb1/*/keepalived.conf */up-lb1/*/keepalived.service.d/*
+# snapshot load-balancers: */up-lb1/*/haproxy.cfg */up-lb1/*/keepalived.conf */up-lb1/*/consul-keepalived.service
 # snapshot load-balancers: */up-lb1/*firewall.service#^Exec */up-lb1/*-ufw#^allow
 # snapshot cluster: cluster/* !*/acl.json#(up|down)-s[23]
 # snapshot prometheus: prometheus/consul.scrape.yml !*.yml#^.{8}labels: */consul.rules.yml#expr:.*(expiry|tolerance)

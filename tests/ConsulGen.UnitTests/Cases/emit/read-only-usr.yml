@@ -1,5 +1,5 @@
 # With a binary outside of /usr, a load balancer's script moves too.
-# snapshot: */keepalived.conf */keepalived.service.d/consul.conf */lb1/install.conf
+# snapshot: */keepalived.conf */consul-keepalived.service */lb1/install.conf
 consul: { version: 1.21.4, binary: /opt/bin/consul }
 datacenters:
   dc1:

@@ -1,4 +1,4 @@
-# snapshot: */keepalived* */60-consul-vip.conf */lb1/*/consul-vip */six1/*/consul-vip */consul-lb.xml *-ufw */lb1/*/stream.d/* */lb3/*/stream.d/* */six1/*/haproxy.cfg
+# snapshot: *keepalived* */60-consul-vip.conf */lb1/*/consul-vip */six1/*/consul-vip */consul-lb.xml *-ufw */lb1/*/stream.d/* */lb3/*/stream.d/* */six1/*/haproxy.cfg
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, client_addr: 0.0.0.0 }
 secrets: { vip_password: { file: /etc/keepalived/consul.password } }

@@ -5,8 +5,8 @@ using ConsulGen.Core.Inventories;
 namespace ConsulGen.Core.Topologies;
 
 /// <summary>
-/// Adds the agent keys that follow from <c>gossip</c>, <c>tls</c>, <c>acl</c> and <c>ui</c>. Agents with the same
-/// settings share the result.
+/// Adds the agent keys that follow from <c>gossip</c>, <c>tls</c>, <c>acl</c>, <c>ui</c> and <c>site</c>. Agents with
+/// the same settings share the result.
 /// </summary>
 /// <param name="primaryOf">The primary datacenter if the agents name none.</param>
 /// <param name="listBalancerAddresses">Addresses of load balancers that forward TLS connections to the clients of a
@@ -20,13 +20,15 @@ internal sealed class SecurityResolver(
     Func<DatacenterEntry, bool> hasAutoClients
 )
 {
-    private readonly Dictionary<(SecurityBlocks Blocks, AgentSecurity Agent), MapValue> _known = [];
+    private readonly Dictionary<(SecurityBlocks Blocks, MapValue? Site, AgentSecurity Agent), MapValue> _known = [];
     private readonly Dictionary<DatacenterEntry, bool> _hasAutoClients = new(ReferenceEqualityComparer.Instance);
 
     /// <param name="declared">The agent's settings before placeholders are expanded. They have priority.</param>
+    /// <param name="site">The site that publishes the agent's UI, if there is one.</param>
     public MapValue ApplyPresets(
         MapValue declared,
         SecurityBlocks blocks,
+        MapValue? site,
         DatacenterEntry datacenter,
         HostSecurity host
     )
@@ -39,18 +41,20 @@ internal sealed class SecurityResolver(
             host.IsServer && blocks.Tls is not null && HasAutoClients(datacenter),
             !host.IsServer && Tls.UsesAutoEncrypt(blocks.Tls) ? listBalancerAddresses(datacenter) : []
         );
-        if (_known.TryGetValue((blocks, agent), out var known))
+        if (_known.TryGetValue((blocks, site, agent), out var known))
             return known;
         var presets = MapValue.Empty;
         if (blocks.Ui is { } ui)
             presets = WebUi.Resolve(ui, blocks.Tls, agent);
+        else if (site is not null)
+            presets = WebUi.Enable(site, agent).Generated;
         if (blocks.Gossip is { } gossip)
             presets = Merge.Maps(presets, Gossip.Resolve(gossip, agent));
         if (blocks.Tls is { } tls)
             presets = Merge.Maps(presets, Tls.Resolve(tls, agent));
         if (blocks.Acl is { } acl)
             presets = Merge.Maps(presets, Acl.Resolve(acl, agent, inventory.Secrets));
-        return _known[(blocks, agent)] = Merge.Maps(presets, declared);
+        return _known[(blocks, site, agent)] = Merge.Maps(presets, declared);
     }
 
     private bool HasAutoClients(DatacenterEntry datacenter)

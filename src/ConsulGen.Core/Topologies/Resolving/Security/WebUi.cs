@@ -11,13 +11,24 @@ public static class WebUi
     /// <summary>The name of the port that browsers use, which is also the scheme of the URL.</summary>
     public static string PortOf(Agent agent) => agent.Ports.Https.IsOpen ? "https" : "http";
 
-    /// <summary>The web UI of each datacenter that has one: at a load balancer, or else at the first agent.</summary>
+    /// <summary>The web UI of each datacenter that has one: at a site, a load balancer, or the first agent.</summary>
     public static IEnumerable<string> ListUrls(Topology topology) =>
         topology.Datacenters.Select(FindUrl).OfType<string>();
 
     private static string? FindUrl(Datacenter datacenter) =>
-        datacenter.LoadBalancers.SelectMany(ListUrls).FirstOrDefault()
+        datacenter.Hosts.Select(FindSiteUrl).FirstOrDefault(url => url is not null)
+        ?? datacenter.LoadBalancers.SelectMany(ListUrls).FirstOrDefault()
         ?? datacenter.Agents.Select(UrlOf).FirstOrDefault(url => url is not null);
+
+    private static string? FindSiteUrl(Host host)
+    {
+        if (host.Site is not { } site || SiteUpstream.Find(host) is not { } upstream)
+            return null;
+        return upstream.Agents.All(HasUi) && !site.Denies("/ui/") ? site.ListUrls(host).First() : null;
+
+        static bool HasUi(Agent agent) =>
+            (agent.Config.Map("ui_config").Flag("enabled") ?? agent.Config.Flag("ui")) is true;
+    }
 
     /// <summary>HTTPS comes first.</summary>
     private static IEnumerable<string> ListUrls(LoadBalancer balancer) =>
@@ -41,10 +52,18 @@ public static class WebUi
         return $"{port}://{Listening.EndpointFromOutside(agent, port)}";
     }
 
-    internal static MapValue Resolve(MapValue block, MapValue? tls, AgentSecurity agent)
+    /// <summary>Turns the UI on, without opening a port.</summary>
+    /// <param name="block">The <c>ui</c> or the <c>site</c> that asks for it.</param>
+    internal static SecurityKeys Enable(MapValue block, AgentSecurity agent)
     {
         var keys = new SecurityKeys(block, agent);
         keys.Add("ui_config.enabled", keys.DerivedFrom(null, ScalarValue.From(true)));
+        return keys;
+    }
+
+    internal static MapValue Resolve(MapValue block, MapValue? tls, AgentSecurity agent)
+    {
+        var keys = Enable(block, agent);
         var isEncrypted = tls is null
             ? keys.IsSet("tls.defaults.cert_file") || keys.IsSet("tls.https.cert_file")
             : tls.Flag("https") is not false;

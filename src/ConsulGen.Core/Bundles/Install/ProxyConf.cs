@@ -1,0 +1,75 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// The lines of <c>install.conf</c> for a load balancer or a site. With them, <c>install.sh</c> checks that it takes
+/// nothing from the machine's other programs, and that the proxy works afterwards.
+/// </summary>
+internal static class ProxyConf
+{
+    /// <param name="files">All files that the host installs.</param>
+    public static IEnumerable<(string Name, string? Value)> List(Host host, Topology topology, List<HostFile> files)
+    {
+        if (host is Agent { Site: null })
+            return [];
+        // The load balancers of a machine share their files, so each one's install.conf describes all of them.
+        List<Host> hosts = host is LoadBalancer ? [.. topology.Managed.MachineOf(host).LoadBalancers] : [host];
+        List<(string Name, string? Value)> lines =
+        [
+            .. hosts.OfType<LoadBalancer>().SelectMany(balancer => ListForBalancer(balancer, topology)),
+            .. hosts.SelectMany(other => ListForSite(other, files)),
+            .. files.Where(file => file.Kind == FileKind.Site).Select(file => ("nginx_file", file.Path)),
+        ];
+        return lines.Distinct().OrderBy(line => line.Name, StringComparer.Ordinal);
+    }
+
+    private static IEnumerable<(string Name, string? Value)> ListForBalancer(LoadBalancer balancer, Topology topology)
+    {
+        yield return ("selinux_boolean", balancer.Kind.SelinuxBoolean);
+        if (balancer.Vip is { Text: var vip })
+        {
+            // The boolean is that of fedora-selinux/selinux-policy.
+            yield return ("selinux_boolean", "keepalived_connect_any");
+            yield return ("vip", $"{KeepalivedEmitter.RouterId(vip, topology)} {vip}");
+        }
+
+        if (balancer.Kind == BalancerSoftware.Nginx)
+        {
+            yield return ("nginx_file", NginxEmitter.IncludeFile(balancer));
+            yield return ("nginx_file", NginxEmitter.StreamFile);
+        }
+
+        foreach (var listener in balancer.Listeners)
+            foreach (var protocol in balancer.AnswersUdp(listener) ? (string[])["tcp", "udp"] : ["tcp"])
+            {
+                yield return ("selinux_port", balancer.Kind.NeedsSelinuxPorts ? $"{protocol} {listener.Port}" : null);
+                foreach (var address in listener.Binds)
+                    yield return ("binds", $"{protocol} {address} {listener.Port}");
+            }
+    }
+
+    private static IEnumerable<(string Name, string? Value)> ListForSite(Host host, List<HostFile> files)
+    {
+        if (host.Site is not { } site || SiteUpstream.Find(host) is not { } upstream)
+            yield break;
+        yield return ("site", $"{site.Scheme} {site.Port} {site.Names.FirstOrDefault("localhost")}");
+        yield return ("program", site.HasTls ? "openssl openssl" : null);
+        yield return ("selinux_boolean", BalancerSoftware.Nginx.SelinuxBoolean);
+        foreach (var port in site.Ports)
+        {
+            yield return ("binds", $"tcp {(Address.IsIPv6(host.Address) ? "::" : "0.0.0.0")} {port}");
+            yield return ("selinux_port", $"tcp {port}");
+        }
+
+        foreach (var (key, path) in site.TeamFiles.Where(own => !files.Exists(file => file.Path == own.Path)))
+            yield return ("team_file", $"site.{key} {path}");
+        var ca = SiteUpstream.GetCaPath(host);
+        if (!upstream.HasTls || files.Exists(file => file.Path == ca))
+            yield break;
+        var effect = host is LoadBalancer ? "reload" : ExtraUnit.Nginx.Name;
+        yield return ("secret_file", $"0644 root root {effect} {ca}");
+    }
+}

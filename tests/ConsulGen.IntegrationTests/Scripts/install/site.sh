@@ -1,0 +1,34 @@
+# shellcheck shell=bash
+# InstallTests runs this script. It prints the first line of each refusal, and who answers for each name.
+apply() {
+    site/install.sh apply site/hosts/dc1/server1 2>&1 | grep '^server1: ' | sed 's/ Nothing was changed.*//'
+}
+ask() { curl -sS -m 5 -H "Host: $1" "${@:2}" "$ADDRESS/v1/status/peers" | grep -oE 'open|8300|401' | sed -n 1p; }
+shop() { echo "server { $1; return 200 open; }" >/etc/nginx/conf.d/shop.conf; }
+
+mkdir -p /etc/nginx/{conf.d,sites-enabled} /var/{log,lib}/nginx
+rm -f /etc/nginx/{conf.d,sites-enabled}/*
+echo 'user root; pid /run/nginx.pid; events {} http { include conf.d/*.conf; }' >/etc/nginx/nginx.conf
+shop 'listen 80'
+systemctl start nginx
+master=$(systemctl show -p MainPID nginx)
+
+apply
+echo 'alice:{PLAIN}sesame' >/etc/nginx/users
+apply
+sed -i 's|include conf.d|include sites-enabled/*; &|' /etc/nginx/nginx.conf
+apply
+shop 'listen 80 default_server; server_name shop.example.org "Consul.example.org"'
+apply
+shop "listen $ADDRESS:80"
+apply
+shop 'listen 80 default_server; server_name shop.example.org; # server_name consul.example.org;
+    listen 81'
+apply | grep -o 'consul started'
+until [[ $(ask consul.example.org -u alice:sesame) ]]; do sleep 0.2; done
+echo "$(ask shop.example.org) $(ask consul.example.org) $(ask consul.example.org -u alice:sesame)"
+apply
+
+site/install.sh remove site/hosts/dc1/server1 >/dev/null
+ask consul.example.org
+[[ $(systemctl show -p MainPID nginx) == "$master" ]] && echo 'nginx has not restarted'
