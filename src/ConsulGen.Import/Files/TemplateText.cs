@@ -5,14 +5,14 @@ namespace ConsulGen.Import;
 /// <summary>Finds what another program fills in before Consul reads a file.</summary>
 internal static partial class TemplateText
 {
-    public static bool IsIn(string text) => Expression().IsMatch(text);
+    public static bool IsIn(string text) => FirstIn(text) is not null;
 
     /// <summary>
     /// The first expression of a template or a shell in a value, such as <c>{{ datacenter }}</c> or <c>$(hostname)</c>;
     /// null if there is none. Consul itself evaluates <c>{{ GetPrivateIP }}</c> and similar functions (go-sockaddr).
     /// </summary>
     public static string? FirstIn(string value) =>
-        !AddressLoop().IsMatch(value) && Expression().Match(value) is { Success: true } found ? found.Value : null;
+        Expression().Match(GoTemplate.RemoveCode(value)) is { Success: true } found ? found.Value : null;
 
     /// <summary>Such as <c>${zone}</c>, but not <c>${zone:-north}</c>.</summary>
     public static bool IsName(string expression) => PlainName().IsMatch(expression);
@@ -38,16 +38,12 @@ internal static partial class TemplateText
     }
 
     [GeneratedRegex(
-        @"\{\{(?!-?\s*Get[A-Z])[^}]*\}\}|\{%[^%]*%\}|<%[^%]*%>" // Jinja, Go and ERB
+        @"\{\{[^}]*\}\}|\{%[^%]*%\}|<%[^%]*%>" // Jinja, Go and ERB
             + @"|\$\([^)]*\)?|[$#]\{[^}]*\}|\$[\w@]+|(?<!\()`[^`()]+`(?![,)])|%\(\w+\)s" // shells, Ruby and supervisor
             + @"|^<[^<>]+>$|^\[[A-Za-z][^\]:]*\]$|__[A-Z_]+__|^[@%]+\w+[@%]+$", // marks for sed, or for a person
         RegexOptions.CultureInvariant
     )]
     private static partial Regex Expression();
-
-    /// <summary>A longer go-sockaddr template, which has variables and expressions of its own.</summary>
-    [GeneratedRegex(@"\{\{-? *(?:range|with|\$\w+ *:=)[^{}]*\bGet[A-Z]", RegexOptions.CultureInvariant)]
-    private static partial Regex AddressLoop();
 
     [GeneratedRegex(@"^[^\w'""]*(?:\w[\w.]*|@)[\s})\]>%@`]*$|^[\[<][A-Za-z ]+[\]>]$")]
     private static partial Regex PlainName();

@@ -48,11 +48,11 @@ internal sealed class AddressTemplate : AgentKeyRule
         if (value is not ScalarValue { HasPlaceholders: false } address)
             return;
         // Most values have no template, so this test comes before the search for the key.
-        if (GoTemplate.Problem(address.Text) is not { } error || !Keys.Contains(visit.Path))
+        if (GoTemplate.FindProblem(address.Text) is not { } error || !Keys.Contains(visit.Path))
             return;
         report(
             agent.SpanOf(address),
-            $"Consul refuses to start, because the template in `{visit.Name}` {error.Problem}.",
+            $"Consul refuses to start, because the template in `{visit.Name}` {error.Text}.",
             error.Help
         );
     }
