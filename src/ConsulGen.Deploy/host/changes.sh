@@ -243,7 +243,7 @@ commit_change() {
     else
         write_record
     fi
-    rm -f "$state_dir/$unit".{rollback,failed}
+    rm -f "$state_dir/$unit".{rollback,failed,attempt}
     if [[ ${option[keep-rollback]-} && -e $undo_archive ]]; then
         mv "$undo_archive" "$state_dir/$unit.rollback"
     fi

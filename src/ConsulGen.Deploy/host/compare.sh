@@ -33,7 +33,7 @@ read_and_report_current_service() {
         return
     elif [[ ${installed[node]-} ]]; then
         report installed "${installed[datacenter]}/${installed[node]}"
-    elif [[ $data_dir && -e $root$data_dir/serf ]]; then
+    elif [[ $data_dir && -e $root$data_dir/serf ]] && ! is_data_of_failed_installation; then
         # There is no record, but an agent has left its gossip data here.
         is_takeover=1
         report takeover yes

@@ -98,6 +98,7 @@ roll_back() {
     read_undo_notes
     if [[ $has_service_manager ]]; then stop_new_service_if_required; fi
     restore_files_and_data
+    note_data_of_failed_installation
     if [[ $has_service_manager ]]; then
         restore_old_service || status=1
         restore_running_units || status=1

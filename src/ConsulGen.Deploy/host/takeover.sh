@@ -4,8 +4,22 @@
 # Globals read: conf (install.conf), installed (the record of the last run),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image), changed_directories,
 #   changed_files, config_dir, data_dir, has_service_manager, is_takeover, kind_of, node, old_data_dir, service,
-#   service_manager, source_of, unit, wanted_paths, work_dir
+#   service_manager, source_of, state_dir, undo_notes, unit, wanted_paths, work_dir
 # Globals set: old_service, old_service_manager, removed_files
+
+# After the rollback of a first installation, notes that our own agent has left the data. A retry is then no takeover.
+note_data_of_failed_installation() {
+    local directory=${undo_notes[new_data_dir]-}
+    [[ ${undo_notes[is_first]-} && $directory && -e $root$directory/serf ]] || return 0
+    echo "$directory" >"$state_dir/$unit.attempt"
+    sync_paths "$state_dir/$unit.attempt"
+}
+
+# Succeeds if that note is about data_dir, and no agent has run there since. Each start adds to Serf's snapshot.
+is_data_of_failed_installation() {
+    local note=$state_dir/$unit.attempt
+    [[ -f $note && $(<"$note") == "$data_dir" && ! $root$data_dir/serf/local.snapshot -nt $note ]]
+}
 
 # Prints the ID of the `consul agent` process that has data_dir open, or nothing.
 read_pid_using_data_dir() {

@@ -6,6 +6,7 @@
 #   process, version, record   the process that ran before, its version of Consul, and the path of the old record
 #   is_enabled                 set if the service was stopped, but enabled
 #   stopped_nginx              if the change needs nginx, and that was stopped: its state, such as "disabled"
+#   is_first                   set if no agent had run here before
 #   admit, keyring             the options of the run
 #   new_file, new_directory, new_unit   each thing that the change adds, and a rollback removes
 #   old_unit                   each existing unit that the change restarts, and a rollback restarts again
@@ -19,9 +20,9 @@
 # Globals read: conf (install.conf), installed (the record of the last run), option (the command line),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image),
 #   stale_units (the units to restart), changed_directories, changed_files, changes_owner, data_dir, has_saved_tokens,
-#   has_service_manager, healthy_before, interrupts_proxy, kind_of, old_data_dir, old_record_file, old_service,
-#   old_service_manager, planned_action, previous_owner, record_file, removed_files, running_version, service,
-#   service_manager, state_dir, undo_archive, unit, wanted_paths, work_dir
+#   has_service_manager, healthy_before, interrupts_proxy, is_occupied, is_takeover, kind_of, old_data_dir,
+#   old_record_file, old_service, old_service_manager, planned_action, previous_owner, record_file, removed_files,
+#   running_version, service, service_manager, state_dir, undo_archive, unit, wanted_paths, work_dir
 # Globals set: changed_checks, has_saved_undo, holds_restart_lock
 
 declare -A undo_notes=() # what read_undo_notes has read
@@ -64,6 +65,7 @@ print_undo_notes() {
     printf '%s\n' "new_service=$service" "new_service_manager=$service_manager" "new_data_dir=$data_dir"
     printf '%s\n' "process=$process" "version=${running_version:-${installed[version]-}}" "record=$old_record_file"
     printf '%s\n' "admit=${option[admit]-}" "keyring=${option[keyring]}"
+    if [[ ! ${installed[node]-} && ! $is_takeover && ! $is_occupied ]]; then echo is_first=1; fi
     if [[ $has_service_manager && ! $process && $old_service_manager == systemd ]]; then
         if systemctl is-enabled "$old_service" &>/dev/null; then echo is_enabled=1; fi
     fi
