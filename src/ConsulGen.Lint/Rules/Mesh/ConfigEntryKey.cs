@@ -10,9 +10,6 @@ namespace ConsulGen.Lint;
 /// </remarks>
 internal sealed class ConfigEntryKey : LintRule
 {
-    /// <summary>Keys that exist at all levels of entries.</summary>
-    private static readonly ImmutableArray<string> EnterpriseKeys = ["namespace", "partition"];
-
     /// <summary>The values of Go's <c>strconv.ParseBool</c>.</summary>
     private static readonly ImmutableArray<string> BooleanWords =
     [
@@ -32,49 +29,28 @@ internal sealed class ConfigEntryKey : LintRule
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var written in WrittenEntry.In(topology))
-            Check(written, written.Fields.Map, written.Fields.Kind + ".", report);
+        foreach (var field in EntryField.ListAll(topology))
+            Check(field, report);
     }
 
-    private static void Check(WrittenEntry written, MapValue map, string prefix, Report report)
+    private static void Check(EntryField field, Report report)
     {
-        var known = EntryKeys.Instance.GetChildren(prefix).ToList();
-        // The rule invalid-config-entry reports unknown kinds.
-        if (!known.Exists(k => k.Since.Include(written.Agent.Version.ClampedToNewest)))
-            return;
-        foreach (var entry in map.Entries)
-        {
-            if (known.Find(k => EntryKeys.IsSpelling(entry.Key, k.Name)) is not { } key)
-                CheckUnknown(written, entry, prefix, known, report);
-            else if (!key.Since.Include(written.Agent.Version.ClampedToNewest))
-                ReportTooNew(written, entry, key, report);
-            else if (HasUnsupportedUnderscore(entry.Key, key, written.Agent.Version))
-                ReportUnderscores(written, entry, key, report);
-            else if (key.IsEnterprise && !written.Agent.Version.IsEnterprise && new EntryFields(map).Has(key.Name))
-                ReportEnterpriseKey(written, entry, KindOf(key), report);
-            else if (ExpectedType(entry.Value, key.Type) is { } wanted)
-                ReportWrongType(written, entry.Value, key, wanted, report);
-            else if (key.ChildPrefix is { } inside)
-                CheckInside(written, entry.Value, key, inside, report);
-        }
+        var (written, map, entry, _) = field;
+        var version = written.Agent.Version;
+        if (field.Key is not { } key)
+            CheckUnknown(field, report);
+        else if (!key.Since.Include(version.ClampedToNewest))
+            ReportTooNew(written, entry, key, report);
+        else if (HasUnsupportedUnderscore(entry.Key, key, version))
+            ReportUnderscores(written, entry, key, report);
+        else if (key.IsEnterprise && !version.IsEnterprise && new EntryFields(map).Has(key.Name))
+            ReportEnterpriseKey(written, entry, field.Kind, report);
+        else if (ExpectedType(entry.Value, key.Type) is { } wanted)
+            ReportWrongType(written, entry.Value, key, wanted, report);
     }
 
     private static bool HasUnsupportedUnderscore(string spelling, EntryKey key, ConsulVersion version) =>
         spelling.Contains('_', StringComparison.Ordinal) && key.UnderscoresSince?.Include(version) is false;
-
-    private static void CheckInside(WrittenEntry written, Value value, EntryKey key, string inside, Report report)
-    {
-        IEnumerable<Value> items = value switch
-        {
-            MapValue map when key.Type == "map<string,object>" => map.Entries.Select(e => e.Value),
-            // Consul accepts a single item instead of a list with one item, and the reverse
-            // (decode.HookWeakDecodeFromSlice).
-            ListValue list => list.Items,
-            _ => [value],
-        };
-        foreach (var item in items.OfType<MapValue>())
-            Check(written, item, inside, report);
-    }
 
     /// <summary>
     /// What Consul needs instead of this value; null if it accepts the value. It also accepts numbers and booleans as
@@ -144,43 +120,19 @@ internal sealed class ConfigEntryKey : LintRule
         );
     }
 
-    private static void CheckUnknown(
-        WrittenEntry written,
-        Entry entry,
-        string prefix,
-        List<EntryKey> known,
-        Report report
-    )
+    private static void CheckUnknown(EntryField field, Report report)
     {
-        // Consul accepts `kind` in all entries.
-        if (string.Equals(entry.Key, "kind", StringComparison.OrdinalIgnoreCase))
-            return;
-        var kind = prefix[..prefix.IndexOf('.', StringComparison.Ordinal)];
-        // `consul config read` prints these keys, and Consul ignores them (validateUnusedKeys).
-        if (entry.Key is "CreateIndex" or "ModifyIndex" && prefix == kind + ".")
-            return;
-        if (EnterpriseKeys.Contains(entry.Key, StringComparer.OrdinalIgnoreCase))
-        {
-            if (!written.Agent.Version.IsEnterprise)
-                ReportEnterpriseKey(written, entry, kind, report);
-            return;
-        }
-
-        var names = known
-            .Where(k => k.Since.Include(written.Agent.Version.ClampedToNewest))
-            .Select(k => k.Name)
-            .ToList();
-        var close = Suggestion.For(entry.Key, names);
-        // For Enterprise and new releases, the list of keys is incomplete. Report only likely typing mistakes.
-        var mayHaveMoreKeys = written.Agent.Version > EntryKeys.Instance.ReadUpTo || written.Agent.Version.IsEnterprise;
-        if (close is null && mayHaveMoreKeys)
-            return;
-        report(
-            entry.KeySpan.SpanOr(written.Agent),
-            $"{written.Refusal}, because `{prefix[(kind.Length + 1)..]}{entry.Key.Truncate()}` is not a "
-                + $"valid key in {kind} entries.",
-            close is null ? $"Remove it. The valid keys are {string.Join(", ", names)}." : $"Did you mean `{close}`?"
-        );
+        var (written, _, entry, _) = field;
+        if (field.IsTenancy && !written.Agent.Version.IsEnterprise)
+            ReportEnterpriseKey(written, entry, field.Kind, report);
+        else if (field.IsUnknown && !field.MayExist)
+            report(
+                entry.KeySpan.SpanOr(written.Agent),
+                $"{written.Refusal}, because `{field.Path.Truncate(80)}` is not a valid key in {field.Kind} entries.",
+                field.SimilarKey is { } similar
+                    ? $"Did you mean `{similar}`?"
+                    : $"Remove it. The valid keys are {string.Join(", ", field.ValidKeys)}."
+            );
     }
 
     private static void ReportEnterpriseKey(WrittenEntry written, Entry entry, string kind, Report report) =>
