@@ -22,6 +22,7 @@ public sealed class AgentLinter
         "invalid-path",
         "lookup-finds-nothing",
         "plaintext-secret",
+        "public-address-without-firewall",
         "system-trust-store",
         "undeclared-service",
         "unused-secret",

@@ -150,6 +150,38 @@ public sealed class InitFromAnsibleTests : IDisposable
     }
 
     [ConditionalFact("ansible-inventory")]
+    public void it_names_the_variables_with_private_addresses_and_choosing_one_works_at_once()
+    {
+        _scratch.Write(
+            "hosts",
+            """
+            [consul_servers]
+            s1 ansible_host=203.0.113.1 lan_ip=10.0.0.1 vpn_ip=100.64.0.1
+            s2 ansible_host=203.0.113.2 lan_ip=10.0.0.2
+            s3 ansible_host=203.0.113.3 lan_ip=10.0.0.3
+            [consul_clients]
+            w1 ansible_host=192.168.0.1 lan_ip=10.0.1.1
+            [all:vars]
+            resolver=10.0.0.53
+            ansible_password=s3cr3t
+            """
+        );
+
+        var output = Consulgen(0, "init", "--from", "hosts");
+        Assert.Matches("(?s)public address of s1, s2, s3.*in lan_ip, set.*in vpn_ip, set.* for s2, s3, w1", output);
+        Assert.DoesNotMatch("resolver|s3cr3t", output + File.ReadAllText(_scratch["inventory.hosts.json"]));
+        Assert.Contains("warning public-address-without-firewall", Consulgen(0, "lint"), StringComparison.Ordinal);
+
+        var inventory = File.ReadAllText(_scratch["inventory.yml"]);
+        _scratch.Write("inventory.yml", inventory.Replace("# address:", "address:", StringComparison.Ordinal));
+        Assert.DoesNotContain("public-address", Consulgen(0, "lint"), StringComparison.Ordinal);
+        Assert.Equal(
+            ["10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.1.1"],
+            Compile("inventory.yml").Agents.Select(agent => agent.Address)
+        );
+    }
+
+    [ConditionalFact("ansible-inventory")]
     public void it_asks_for_unusual_names()
     {
         _scratch.Write("hosts", UnusualNames);

@@ -55,6 +55,9 @@ internal sealed class AnsibleHosts
         return Address.IsLoopback(address) || Address.IsAny(address) ? null : address;
     }
 
+    /// <inheritdoc cref="HostList.ListPrivateAddressVariables"/>
+    public List<string> ListPrivateAddressVariables(string? chosen) => _list.ListPrivateAddressVariables(chosen);
+
     /// <summary>A sentence with the groups and their sizes.</summary>
     public string DescribeGroups()
     {

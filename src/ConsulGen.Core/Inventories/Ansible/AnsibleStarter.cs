@@ -26,6 +26,9 @@ public sealed class AnsibleStarter
 
     /// <summary>Null for the address to which Ansible connects.</summary>
     private readonly string? _addressVariable;
+
+    /// <summary>The variables with private addresses that can replace public ones, the most common first.</summary>
+    private readonly List<string> _privateAddressVariables;
     private readonly string _datacenterVariable;
     private readonly bool _hasShortNames;
     private readonly ILookup<string, Entry> _datacenters;
@@ -49,6 +52,8 @@ public sealed class AnsibleStarter
             && _agents.Exists(host => HostsFrom.ShortenName(host.Key) != host.Key)
             && _agents.TrueForAll(host => NamePatterns.IsNode(HostsFrom.ShortenName(host.Key)));
         NoteHosts(selected);
+        _privateAddressVariables = FindPrivateAddressVariables();
+        NotePublicAddresses();
         Version = FindVersion();
         _datacenterVariable = DatacenterVariables.FirstOrDefault(IsSet, DatacenterVariables[0]);
         _datacenters = GroupByDatacenter();
@@ -75,6 +80,8 @@ public sealed class AnsibleStarter
         yaml.Line($"  file: {YamlWriter.Word(exportFile)}");
         if (_addressVariable is not null)
             yaml.Line($"  address: {_addressVariable}");
+        if (_privateAddressVariables is [var variable, ..])
+            yaml.Line($"  # address: {variable}               # private addresses instead of the public ones");
         if (_hasShortNames)
             yaml.Line("  short_names: true                   # web1.example.org becomes the node web1");
 
@@ -207,6 +214,35 @@ public sealed class AnsibleStarter
             _notes.Add($"  Left out, because {hosts.Key}: {HostNames.Short(hosts, maxNames: 20)}");
         if (_hosts.All.ExceptBy(selected.Select(host => host.Key), host => host.Key).ToList() is [_, ..] others)
             _notes.Add($"  Left out, because it is in no group of Consul's hosts: {ListNames(others)}");
+    }
+
+    private bool HasPublicAddress(Entry host) => Address.IsPublic(_hosts.FindAddress(host, _addressVariable)!);
+
+    private bool HasPrivateAddress(Entry host, string variable) =>
+        Address.IsPrivate(_hosts.FindAddress(host, variable) ?? "");
+
+    private List<string> FindPrivateAddressVariables() =>
+        [
+            .. from variable in _hosts.ListPrivateAddressVariables(_addressVariable)
+            where _agents.Exists(host => HasPublicAddress(host) && HasPrivateAddress(host, variable))
+            orderby _agents.Count(host => HasPrivateAddress(host, variable)) descending
+            select variable,
+        ];
+
+    private void NotePublicAddresses()
+    {
+        var exposed = _agents.FindAll(HasPublicAddress);
+        if (exposed.Count == 0)
+            return;
+        _notes.Add($"Consul would listen on the public address of {ListNames(exposed)}.");
+        if (_privateAddressVariables.Count == 0)
+            _notes.Add("  Add `firewall: nftables`, or set `hosts_from.address` to a variable with private ones.");
+        foreach (var variable in _privateAddressVariables)
+        {
+            var others = _agents.FindAll(host => !HasPrivateAddress(host, variable));
+            var gap = others.Count == 0 ? "" : $" First set it in Ansible for {ListNames(others)}.";
+            _notes.Add($"  To use the private addresses in {variable}, set `hosts_from.address` to that name.{gap}");
+        }
     }
 
     private void NoteOpenQuestions()

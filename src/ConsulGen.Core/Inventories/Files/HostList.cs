@@ -19,6 +19,7 @@ internal sealed partial class HostList
 
     /// <summary>The indexes in the text at which used keys and values start.</summary>
     private readonly HashSet<int> _used = [];
+    private readonly Dictionary<string, List<string>> _privateAddressVariables = [];
     private List<string>? _groups;
     private ILookup<string, (string Group, ScalarValue Host)>? _hosts;
     private SourceSpan? _redaction;
@@ -124,6 +125,22 @@ internal sealed partial class HostList
         if (host.Key.AsSpan().Contains('.') && Address.IsValid(host.Key))
             return (variable, new ScalarValue(ScalarKind.String, host.Key) { Origin = new(host.KeySpan, "") });
         return (variable, null);
+    }
+
+    /// <summary>
+    /// The variables of an Ansible export that give a private address to a host whose own address is public. A value
+    /// that several hosts share, such as that of a DNS server, is no host's own.
+    /// </summary>
+    /// <param name="chosen">As for <see cref="FindAddress"/>.</param>
+    public List<string> ListPrivateAddressVariables(string? chosen) =>
+        _privateAddressVariables.GetOrAdd(chosen ?? "", _ => FindPrivateAddressVariables(chosen));
+
+    /// <summary>Keeps the host's private addresses in the export, so that the inventory can switch to one.</summary>
+    public void UsePrivateAddresses(Entry host, string? chosen)
+    {
+        foreach (var name in ListPrivateAddressVariables(chosen))
+            if (Address.IsPrivate(Peek(host.Value, name)) && Variable(host.Value, name) is { } address)
+                Use(address.Span);
     }
 
     /// <summary>Whether a host's variable has the wanted value, or one in a list. Null means none.</summary>
@@ -254,6 +271,32 @@ internal sealed partial class HostList
         if (_remainingSteps <= 0)
             throw new HostListException(at, "The inventory selects too many groups.", "Use fewer groups.");
         return hosts;
+    }
+
+    private List<string> FindPrivateAddressVariables(string? chosen)
+    {
+        var variables =
+            from host in _root!.Map("_meta").Map("hostvars").Entries
+            let own = Peek(host.Value, chosen ?? "ansible_host") is [_, ..] text ? text : host.Key
+            from variable in (host.Value as MapValue)?.Entries ?? []
+            let address = Peek(host.Value, variable.Key)
+            where Address.IsPrivate(address) && PlainWord.IsMadeOf(variable.Key, "_")
+            group (Address: address, IsAlternative: Address.IsPublic(own)) by variable.Key;
+        return
+        [
+            .. from values in variables
+            where values.Any(value => value.IsAlternative)
+            where values.DistinctBy(value => value.Address).Count() == values.Count()
+            where values.Key != (chosen ?? "ansible_host")
+            select values.Key,
+        ];
+    }
+
+    /// <summary>The text of a host's variable, which doesn't count as used. Empty if it has none.</summary>
+    private static string Peek(Value host, string name)
+    {
+        var value = (host as MapValue)?[name];
+        return (((value as MapValue)?["__ansible_unsafe"] ?? value) as ScalarValue)?.Text ?? "";
     }
 
     private ScalarValue? FindHost(string name)

@@ -338,6 +338,8 @@ public sealed class HostsFrom
             yield return Entry("zone", Check("zone", zoneVariable, zone, text => !text.AsSpan().Contains('{')));
         if (writtenKeys?["address"] is not null)
             yield break;
+        if (options.IsAnsible)
+            list.UsePrivateAddresses(host, options["address"]?.Text);
         var (variable, address) = list.FindAddress(host, options["address"]?.Text, options.IsAnsible);
         yield return Entry("address", Check("address", variable, address, Address.IsValid));
 

@@ -12,4 +12,4 @@ datacenters:
     servers:
       agent: { connect: { enabled: true, enable_mesh_gateway_wan_federation: true } }
       hosts: { w1: { address: 198.51.100.1 } }
-lint: { ignore: { single-server: a short snapshot } }
+lint: { ignore: { public-address-without-firewall: a short snapshot, single-server: a short snapshot } }

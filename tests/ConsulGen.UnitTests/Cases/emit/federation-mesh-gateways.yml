@@ -27,4 +27,4 @@ datacenters:
             inner:
               address: 198.51.100.14
               services: { mesh-gateway: { meta: null } }
-lint: { ignore: { ip-versions-differ: tried here } }
+lint: { ignore: { public-address-without-firewall: a short snapshot, ip-versions-differ: tried here } }

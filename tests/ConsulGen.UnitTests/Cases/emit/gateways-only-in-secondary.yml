@@ -11,4 +11,4 @@ datacenters:
       services: { mesh-gateway: { kind: mesh-gateway, port: 8443, meta: { consul-wan-federation: "1" } } }
       hosts: { e1: { address: 192.0.2.1 } }
   west: { servers: { hosts: { w1: { address: 198.51.100.1 } } } }
-lint: { ignore: { primary-gateways-missing: the topic, single-server: a short snapshot } }
+lint: { ignore: { public-address-without-firewall: a short snapshot, primary-gateways-missing: the topic, single-server: a short snapshot } }
