@@ -303,6 +303,11 @@ internal static partial class UnitReader
             var environment = lines.Find(l => l.Setting?.Key == "environment");
             lines.RemoveAll(l => l.Setting?.Key == "environment");
             var options = Keep(lines, source, program.Key, GeneratedUnit.Supervisor, findings);
+            // With options for a log of errors, a generated program has no redirection unless the inventory sets it.
+            const string Redirect = Core.Formats.Supervisor.RedirectOption;
+            var redirection = lines.Find(l => l.Setting?.Key == Redirect)?.Setting?.Value.Split(' ')[0];
+            if (redirection is not null && Core.Formats.Supervisor.ListErrorLogOptions(options).Any())
+                options = Merge.Maps(options, MapValue.Derived((Redirect, ScalarValue.From(redirection))));
             yield return new Launch(span, program.Key, command)
             {
                 Consul = Install(program.Key, user, null, [("service_manager", ScalarValue.From("supervisor"))]),

@@ -27,6 +27,8 @@ internal sealed class SupervisorEmitter : IAgentEmitter
         var section = $"program:{install.Unit}";
         if (!file.Directives.Any(line => line.Section == section))
             templates.Reject("supervisor.conf", $"The result has no section `[{section}]`, which a deployment starts.");
+        if (Supervisor.ListErrorLogOptions(agent.Supervisor).Any())
+            file.Replace(section, Supervisor.RedirectOption, []);
         Supervisor.Override(file, section, agent.Supervisor.Without("conf_dir"));
         var variables = agent.Variables.Select(variable => Supervisor.Assignment(variable.Name, variable.Text));
         Supervisor.AddVariables(file, section, [.. variables]);

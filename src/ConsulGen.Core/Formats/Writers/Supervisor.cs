@@ -6,6 +6,9 @@ namespace ConsulGen.Core.Formats;
 /// </summary>
 public static partial class Supervisor
 {
+    /// <summary>The option that sends a program's errors into the log of its output. It is off by default.</summary>
+    public const string RedirectOption = "redirect_stderr";
+
     private static readonly string[] Numbers =
     [
         "numprocs",
@@ -17,6 +20,13 @@ public static partial class Supervisor
         "stdout_logfile_backups",
         "stopwaitsecs",
     ];
+
+    /// <summary>The user's options that supervisor ignores while <see cref="RedirectOption"/> is on.</summary>
+    public static IEnumerable<Entry> ListErrorLogOptions(MapValue options) =>
+        from option in options.Entries
+        where option.Key.StartsWith("stderr_", StringComparison.Ordinal)
+        where option.Value is not ScalarValue { Kind: ScalarKind.Null }
+        select option;
 
     /// <summary>
     /// A word of <c>command</c>. Empty quotes separate a space from a character that would start a comment.
