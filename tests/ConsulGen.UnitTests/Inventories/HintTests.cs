@@ -29,7 +29,7 @@ public sealed class HintTests
     [InlineData("consul: { extra_args: [-a] }", "below `agent`", "agent: { disable_host_node_id: true }")]
     [InlineData("consul: { download_url: x }", "`--mirror URL`", "consul: { install: local }")]
     [InlineData("consul: { install: package }", "`external` for a package", "consul: { install: external }")]
-    [InlineData("tls: { auto_encrypt: true }", "`clients: auto_encrypt`", "tls: { clients: auto_encrypt }")]
+    [InlineData("tls: { auto_encrypt: true }", "`tls: { clients: auto_encrypt }`", "tls: { clients: auto_encrypt }")]
     [InlineData("backup: { retain: 3 }", "Did you mean `keep`?", "backup: { keep: 3 }")]
     [InlineData("consul_log_level: WARN", "`log_level`, and move it below `agent`", "agent: { log_level: WARN }")]
     [InlineData("consul_ports_dns: 8653", "`agent: { ports: { dns: … } }`", "agent: { ports: { dns: 8653 } }")]

@@ -55,6 +55,8 @@ public static class KeySynonyms
         ("lint", "rules"),
         ("federation", "wan wan_federation peering"),
         ("config_entries", "config_entry intentions"),
+        ("prepared_queries", "queries query prepared_query"),
+        ("config_format", "format json hcl file_format"),
         ("services", "service"),
         ("apps", "applications"),
         ("check", "health healthcheck health_check"),

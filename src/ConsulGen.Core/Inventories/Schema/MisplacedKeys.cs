@@ -14,7 +14,7 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
     /// Guesses that the search in the schema would send the wrong way. Each applies to mappings that allow the key
     /// <c>Beside</c>. <c>*</c> stands for all keys that are no typo.
     /// </summary>
-    private static readonly (string Beside, string Keys, string Help)[] Hints =
+    public static readonly ImmutableArray<(string Beside, string Keys, string Help)> Hints =
     [
         (
             "agent",
@@ -27,6 +27,7 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             "Remove it. A host is a server if it is below `servers`, and a client if it is below `clients`."
         ),
         ("agent", "encrypt raw_key", "Set `gossip: true`. For your own key, set `gossip: { key: { secret: NAME } }`."),
+        ("agent", "format", "For JSON instead of HCL, write `consul: { config_format: json }`."),
         ("agent", "ansible_user ansible_ssh_user remote_user", "Write `ssh: { user: … }`."),
         (
             "agent",
@@ -63,8 +64,12 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             "For a mirror, add `--mirror URL` to `apply`. For your own binary, set `install: local`, and add "
                 + "`--binaries DIR`."
         ),
-        ("config_dir", "package install_from_repo", "Write `install: external`, and `binary: /usr/bin/consul`."),
-        ("certificates", "auto_encrypt", "Write `clients: auto_encrypt`."),
+        (
+            "config_dir",
+            "package install_from_repo",
+            "Write `consul: { install: external, binary: /usr/bin/consul }`."
+        ),
+        ("certificates", "auto_encrypt", "Write `tls: { clients: auto_encrypt }`."),
         (
             "agent_recovery",
             "*",
@@ -107,13 +112,19 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
     }
 
     /// <summary>Lists a few valid keys, or says how to list many.</summary>
-    public string DescribeValidKeys()
+    /// <param name="role">The key of the role that the mapping is in, such as <c>clients</c>. Null for none.</param>
+    public string DescribeValidKeys(string? role)
     {
         const int MaxKeys = 8;
         var place = SchemaPlace.ListFrom(root).FirstOrDefault(place => place.Schema == schema);
         if (place is null || schema.Properties.Count <= MaxKeys)
             return $"Use one of these keys: {SchemaFindings.Choices(schema.Properties.Keys, "and")}.";
-        return $"To list the valid keys, run `consulgen explain {(place.Parent is null ? "inventory" : place.Name)}`.";
+        // The roles share their parts of the schema, and the search finds those of the servers first.
+        var path = place.Path;
+        if (role is not null && path is ["datacenters", _, _, ..])
+            path = path.SetItem(2, role);
+        var name = path.IsEmpty ? "inventory" : string.Join('.', path);
+        return $"To list the valid keys, run `consulgen explain {name}`.";
     }
 
     public static bool IsAddress(YamlNode? node) =>
@@ -124,7 +135,7 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
     private bool Allows(string key) => schema.Properties.ContainsKey(key);
 
     private string? FindHint(string key) =>
-        Array.Find(Hints, hint => Allows(hint.Beside) && hint.Keys.Split(' ').Contains(key)).Help;
+        Hints.FirstOrDefault(hint => Allows(hint.Beside) && hint.Keys.Split(' ').Contains(key)).Help;
 
     /// <summary>For the keys of datacenters, roles and hosts that lack some indentation.</summary>
     private string? SuggestDeeperLevel(string key)

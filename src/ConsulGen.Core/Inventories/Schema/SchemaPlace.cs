@@ -9,9 +9,6 @@ internal sealed record SchemaPlace(ImmutableArray<string> Path, JsonSchema Schem
 {
     public const string AnyName = "NAME";
 
-    /// <summary>The path with dots, such as <c>datacenters.NAME.clients</c>.</summary>
-    public string Name => string.Join('.', Path);
-
     /// <summary>
     /// Lists a schema and all keys below it, the nearest first, without the items of lists. If several keys share a
     /// definition, its own keys are listed only below the first.

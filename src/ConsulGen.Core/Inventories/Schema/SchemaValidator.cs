@@ -137,7 +137,7 @@ internal sealed class SchemaFindings(JsonSchema root, YamlJsonReader reader, Fin
         var canFix = isSure && mapping.Entries.Count(e => e.Key == node || IsCaseOf(e.Key.Text, close)) == 1;
         var suggestion = $"Did you mean `{close}`?";
         if (close is null)
-            suggestion = misplaced.DescribeValidKeys();
+            suggestion = misplaced.DescribeValidKeys(FindRole(mapping));
         else if (key == close + "+")
             suggestion = "Remove the `+`. It works only for lists that hosts inherit.";
         findings.Add(
@@ -147,6 +147,15 @@ internal sealed class SchemaFindings(JsonSchema root, YamlJsonReader reader, Fin
             move ?? suggestion,
             canFix && close is not null ? Fix.Word(node.Span, key, close) : null
         );
+    }
+
+    /// <summary>The key of the role that a node is in. Null if it is in none.</summary>
+    private string? FindRole(YamlNode node)
+    {
+        var path = new List<string>();
+        for (var key = reader.KeyOf(node); key is not null; key = reader.KeyOf(reader.MappingOf(key)!))
+            path.Insert(0, key.Text);
+        return path is ["datacenters", _, var role, ..] ? role : null;
     }
 
     private void MissingKey(YamlNode node, string key, JsonSchema schema)
@@ -244,11 +253,22 @@ internal sealed class SchemaFindings(JsonSchema root, YamlJsonReader reader, Fin
             node.Span,
             MustBe(node, expected),
             Correction(node, schema),
-            // A number in quotes is no log level either.
-            node is YamlScalar scalar && reader.KeyOf(node) is not { Text: "log_level" } && !IsCommandLine(node)
+            node is YamlScalar scalar && !IsMisunderstood(scalar, schema) && !IsCommandLine(node)
                 ? FixType(scalar, schema)
                 : null
         );
+    }
+
+    /// <summary>Whether a number or a boolean is in the place of a text that it can't be, even in quotes.</summary>
+    private bool IsMisunderstood(YamlScalar scalar, JsonSchema schema)
+    {
+        if (reader.KeyOf(scalar) is not { } key || !NeedsQuotes(scalar, schema))
+            return false;
+        // Below a free name, as in `meta`, any text is valid.
+        if (!SchemaPlace.ListFrom(root).Any(place => place.Schema == schema && place.Path[^1] == key.Text))
+            return false;
+        var isPath = key.Text.Split('_')[^1] is "dir" or "file" or "path" or "binary" or "dest";
+        return bool.TryParse(scalar.Text, out _) || isPath || key.Text is "node_id" or "log_level";
     }
 
     private static bool IsInEnumeration(YamlNode node, JsonSchema schema) =>
@@ -323,6 +343,13 @@ internal sealed class SchemaFindings(JsonSchema root, YamlJsonReader reader, Fin
             return "Write each host as a key: `web1: { address: 10.0.0.1 }`.";
         if (reader.KeyOf(node) is { Text: "log_level" })
             return "Use the name of a log level, such as `INFO` or `DEBUG`.";
+        if (node is YamlScalar wrong && IsMisunderstood(wrong, schema))
+            return reader.KeyOf(node)!.Text == "node_id"
+                ? "Remove it, and Consul creates an ID. Or write a UUID."
+                : "Remove it, or write the name, path or other text that this key takes.";
+        if (node is YamlMapping && reader.KeyOf(node) is { Text: "environment" or "Environment" })
+            return "Move the variables to the key `environment`, beside `systemd` and `supervisor`, as in "
+                + "`environment: { GOMAXPROCS: 2 }`.";
         if (node is YamlScalar version && InventorySchema.Expected(schema, "x-rule") == "unsupported-version")
             return ReleaseLine.SuggestVersion(version.Text);
         if (MisplacedKeys.IsAddress(node) && schema.Properties.ContainsKey("address"))

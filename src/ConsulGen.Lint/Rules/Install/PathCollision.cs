@@ -55,6 +55,7 @@ internal sealed class PathCollision : LintRule
         var paths = string.Join(", ", shared.Select(s => $"`{s.Kind}: {s.Path}`"));
         var hosts =
             agent.DescribeWith(owner) + (owner.Span == agent.Span ? "" : $" ({owner.Span.Describe(agent.Span)})");
+        var settings = SuggestSettings(shared.Select(s => (s.Kind, s.Path)), placeholder);
         // With the same address and gossip port, the hosts probably aren't meant to share a machine. So the message
         // suggests that the address is wrong.
         if (agent.GossipEndpoint == owner.GossipEndpoint)
@@ -62,23 +63,28 @@ internal sealed class PathCollision : LintRule
             report(
                 agent.Span,
                 $"{hosts} have the same address, {agent.Address}. On one machine, they overwrite each other's files.",
-                $"Correct the address. If they do share a machine, give each its own ports and its own "
-                    + $"{string.Join(", ", shared.Select(s => $"`{s.Kind}`"))}, with `{placeholder}` in them."
+                $"Correct the address. If they do share a machine, give one of them `port_offset: 100`, and set "
+                    + $"{settings}."
             );
             return;
         }
 
-        var (kind, path, _) = shared[0];
-        var example = kind is "log_file" or "pid_file" ? "" : $", such as `{kind}: {path}-{placeholder}`";
         report(
             agent.Span,
             $"{hosts} are on one machine, and overwrite each other's files. Both use {paths}.",
-            shared is [("unit", _, _)]
-                ? $"Give each host its own unit: `unit: consul-{placeholder}`."
-                : $"Put `{placeholder}`, which stands for each host's {meaning}, into "
-                    + $"{(shared.Count == 1 ? "the path" : "each of these settings")}{example}."
+            $"Set {settings}. `{placeholder}` stands for each host's {meaning}."
         );
     }
+
+    /// <summary>Such as <c>`consul: { unit: "consul-${node_name}" }`</c>, for the keys with these paths.</summary>
+    private static string SuggestSettings(IEnumerable<(string Kind, string Path)> shared, string placeholder) =>
+        Sentences.List(
+            from setting in shared
+            let extension = setting.Kind is "log_file" or "pid_file" ? Path.GetExtension(setting.Path) : ""
+            let path = $"{setting.Path[..^extension.Length]}-{placeholder}{extension}"
+            group $"{setting.Kind}: \"{path}\"" by setting.Kind is "unit" or "config_dir" ? "consul" : "agent" into keys
+            select $"`{keys.Key}: {{ {string.Join(", ", keys)} }}`"
+        );
 
     private static IEnumerable<(string Kind, string Path)> Paths(Agent agent)
     {
