@@ -125,8 +125,9 @@ public sealed record Compilation
     /// <summary>Creates the bundle, or returns null if there are errors.</summary>
     /// <param name="deploy">Null for only the generated files, without the programs that install them.</param>
     /// <param name="vendor">Adds the engine and what it reads, also without <c>deploy.vendor</c>.</param>
-    public Bundle? Build(IDeployEmitter? deploy = null, bool vendor = false) =>
-        Topology is null || HasErrors ? null : BundleBuilder.Build(Topology, deploy, Source, vendor);
+    /// <param name="output">The <see cref="Topology.OutputPath"/> for the README. Null for the usual one.</param>
+    public Bundle? Build(IDeployEmitter? deploy = null, bool vendor = false, string? output = null) =>
+        Topology is null || HasErrors ? null : BundleBuilder.Build(Topology.WithOutput(output), deploy, Source, vendor);
 
     /// <summary>Resolves the <c>deploy/source.json</c> of an earlier deployment. Null if it can't be read.</summary>
     /// <remarks>

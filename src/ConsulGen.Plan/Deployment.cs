@@ -19,19 +19,19 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
     /// <summary>With more names, the command confirms all removals. Nobody could review or paste them.</summary>
     private const int MaxNames = 100;
 
-    internal static Deployment Create(TopologyChange change, ClusterObjects objects, string inventory)
+    internal static Deployment Create(TopologyChange change, ClusterObjects objects, PlanSettings settings)
     {
+        var inventory = settings.InventoryPath;
+        List<string> words = ["consulgen", "apply", inventory];
+        if (settings.OutputPath != Core.Inventories.Inventory.UsualOutput)
+            words.AddRange("-o", settings.OutputPath);
         if (change.IsTakeover)
-        {
-            var command = Shell.Line("consulgen", "apply", inventory);
-            return new Deployment([], StartsCluster: false, CreatesSecrets: false, command);
-        }
+            return new Deployment([], StartsCluster: false, CreatesSecrets: false, Shell.Line(words));
 
         ImmutableArray<string> prune = [.. FindRemovals(change, objects).Distinct()];
         var starts = change.Datacenters.Any(d => !d.IsLive && d.New is not null && HasManagedServers(d.New));
         var createsSecrets = change.New.RequiredSecrets.Clusters.Any(c => HasFirstSecrets(c, change));
         var installsHosts = !change.New.Deploy.HasExternalHosts;
-        List<string> words = ["consulgen", "apply", inventory];
         if (prune.Length > MaxNames)
             words.Add("--prune-all");
         else if (!prune.IsEmpty)

@@ -76,7 +76,7 @@ public static class Planner
             Deployment =
                 plan.Changes.IsEmpty && tasks.Count == 0 && unexplained.Count == 0
                     ? null
-                    : Deployment.Create(change, objects, settings.InventoryPath),
+                    : Deployment.Create(change, objects, settings),
         };
     }
 
@@ -183,6 +183,9 @@ public sealed record PlanSettings
 {
     /// <summary>The new inventory, for the commands that apply it.</summary>
     public string InventoryPath { get; init; } = "INVENTORY";
+
+    /// <summary>The directory of the bundles, for the commands that a plan prints.</summary>
+    public string OutputPath { get; init; } = Core.Inventories.Inventory.UsualOutput;
 
     /// <summary>Whether the old inventory is an earlier revision, so that its default name is the real one.</summary>
     public bool IsSameFile { get; init; }

@@ -23,7 +23,7 @@ internal sealed class BuildOptions : CommonOptions
     [Option("check", HelpText = "Write nothing. Exit with 1 if the bundle or committed secrets are out of date.")]
     public bool Check { get; set; }
 
-    [Option("force", HelpText = "Delete files that no build wrote, if they are in the way or get deployed.")]
+    [Option("force", HelpText = "Delete foreign files that are in the way, and replace another inventory's bundle.")]
     public bool Force { get; set; }
 
     [Option("allow-downgrade", HelpText = DowngradeHelp)]
@@ -47,18 +47,23 @@ internal static class BuildCommand
 
     private static int Build(string path, Compilation compilation, BuildOptions options, CliContext context)
     {
-        var format = new TextFormat(context.UseColor(options.Color)) { SumsUpAgeBelow = options.FailOn };
+        var format = new TextFormat(context.UseColor(options.Color))
+        {
+            SumsUpAgeBelow = options.FailOn,
+            HidesInfos = context.IsQuiet && options.FailOn > Severity.Info,
+        };
         var code = FindingReport.Write([compilation], format, options, context);
         if (code != ExitCode.Ok)
             return code;
         // With --fail-on above error, the inventory can still have errors.
-        if (compilation.Build(new DeployEmitter()) is not { } bundle)
+        if (BundleLocation.Build(compilation, path, options.Output) is not { } bundle)
             return ExitCode.GateFails;
         if (options.Output.Length == 0)
             throw new InputException("--output is empty. To write to this directory, use --output .");
 
         var secrets = new SecretsArguments(compilation.Topology!, path);
-        new Ownership(secrets.Topology, path, context).RequireOwnBundle(Target(options, bundle), secrets.Directory);
+        if (!options.Force)
+            secrets.RequireOwnBundle(options.Output, context);
         return options.Check ? Check(secrets, bundle, options, context) : Write(bundle, options, context);
     }
 

@@ -49,7 +49,12 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
         var plan = options.Base is null
             ? null
             : PlanCommand.CreatePlan(change, git, options, committed, options.NoBundle ? null : changedPaths);
-        return new InventoryResult(path, change.New) { Problem = problem, Plan = plan };
+        return new InventoryResult(path, change.New)
+        {
+            Problem = problem,
+            Plan = plan,
+            BaseFindings = change.Old?.Findings ?? [],
+        };
     }
 
     public int ChooseExitCode(GateResult result)
@@ -97,7 +102,8 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
             return null;
         var secrets = new SecretsArguments(topology, change.InventoryPath);
         var check = new GeneratedFilesCheck(secrets, options.Output, options.AllowDowngrade, context);
-        var problem = check.FindOutdated(options.NoBundle ? null : inventory.Build(new DeployEmitter()), onFile);
+        var bundle = options.NoBundle ? null : BundleLocation.Build(inventory, change.InventoryPath, options.Output);
+        var problem = check.FindOutdated(bundle, onFile);
         if (problem?.Rule != GateRule.BundleOutdated || Directory.Exists(options.Output))
             return problem;
         return problem with

@@ -110,6 +110,7 @@ internal static class PlanCommand
         var settings = new PlanSettings
         {
             InventoryPath = pair.InventoryPath == "-" ? "INVENTORY" : pair.InventoryPath,
+            OutputPath = options.Output,
             IsSameFile = git is not null,
             CommittedBundle = bundle,
             ChangedPaths = changedPaths,

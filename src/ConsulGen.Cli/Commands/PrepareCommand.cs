@@ -11,6 +11,9 @@ internal sealed class PrepareOptions : WorkspaceOptions
     [Option("new-cluster", HelpText = "Create the first secrets of a cluster that never ran.")]
     public bool NewCluster { get; set; }
 
+    [Option("same-cluster", HelpText = "Keep the secrets of an inventory that has moved, and has only new servers.")]
+    public override bool SameCluster { get; set; }
+
     [Option("allow-downgrade", HelpText = DowngradeHelp)]
     public override bool AllowDowngrade { get; set; }
 }
@@ -20,7 +23,11 @@ internal static class PrepareCommand
     public static int Run(PrepareOptions options, CliContext context)
     {
         using var workspace = Workspace.Prepare(options, _ => options.NewCluster, context);
-        var format = new TextFormat(context.UseColor(options.Color)) { SumsUpAgeBelow = Severity.Error };
+        var format = new TextFormat(context.UseColor(options.Color))
+        {
+            SumsUpAgeBelow = Severity.Error,
+            HidesInfos = context.IsQuiet,
+        };
         format.Write([workspace.Inventory], context.Out);
         workspace.Save();
         SecretsReport.PrintChanges(workspace.SecretsUpdate.Changes, context);

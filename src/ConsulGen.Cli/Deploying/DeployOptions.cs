@@ -26,6 +26,9 @@ internal abstract class WorkspaceOptions : CommandOptions
     /// <summary>Only the commands that change something have this option.</summary>
     public virtual bool AllowDowngrade { get; set; }
 
+    /// <summary>Only <c>prepare</c> has this option.</summary>
+    public virtual bool SameCluster { get; set; }
+
     /// <summary>Whether certificates are renewed before they expire, and not only afterwards.</summary>
     public virtual bool RenewsEarly => true;
 

@@ -38,7 +38,11 @@ internal sealed class Workspace : IDisposable
 
     public string BundleDirectory => LocalPath.Join(_options.Output, Topology.Name);
 
-    public SecretsArguments Secrets => new(Topology, _options.Inventory, _options.Secrets, _options.VaultPasswordFile);
+    public SecretsArguments Secrets =>
+        new(Topology, _options.Inventory, _options.Secrets, _options.VaultPasswordFile)
+        {
+            IsSameCluster = _options.SameCluster,
+        };
 
     public string SecretsDirectory => Secrets.Directory;
 
@@ -167,7 +171,7 @@ internal sealed class Workspace : IDisposable
         _ = Task.Run(BundleBuilder.LoadTemplates);
         var input = InventoryInput.Read(options.Inventory, context);
         var inventory = InventoryCompiler.Compile(input, new CompileOptions { ExportHosts = export });
-        if (inventory.Build(new DeployEmitter()) is { } bundle)
+        if (BundleLocation.Build(inventory, options.Inventory, options.Output) is { } bundle)
         {
             var workspace = new Workspace(options, inventory, bundle, context);
             workspace.Secrets.RequireOwn(context);
@@ -184,8 +188,7 @@ internal sealed class Workspace : IDisposable
     private static bool IsOnDisk(SourceText file) =>
         File.Exists(file.Path) && File.ReadAllText(file.Path).ReplaceLineEndings() == file.Text.ReplaceLineEndings();
 
-    private void RequireOwnBundle() =>
-        new Ownership(Topology, _options.Inventory, _context).RequireOwnBundle(BundleDirectory, SecretsDirectory);
+    private void RequireOwnBundle() => Secrets.RequireOwnBundle(_options.Output, _context);
 
     private void NoteChanges(BundleChanges changes)
     {

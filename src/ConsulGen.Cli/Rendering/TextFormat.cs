@@ -10,6 +10,9 @@ internal sealed class TextFormat(bool color) : IFindingsFormat
     /// <summary>One line stands for the findings about a release's age below this severity. Null shows all.</summary>
     public Severity? SumsUpAgeBelow { get; init; }
 
+    /// <summary>Leaves out infos, as for <c>--quiet</c>.</summary>
+    public bool HidesInfos { get; init; }
+
     /// <summary>Errors come last, where a terminal still shows them.</summary>
     public void Write(IReadOnlyList<Compilation> compilations, TextWriter output)
     {
@@ -17,7 +20,8 @@ internal sealed class TextFormat(bool color) : IFindingsFormat
         foreach (var compilation in compilations.Where(compilation => !compilation.Findings.IsEmpty))
         {
             var source = new MaskedSource(compilation);
-            var isSummedUp = compilation.Findings.ToLookup(finding =>
+            var findings = compilation.Findings.Where(finding => !HidesInfos || finding.Severity > Severity.Info);
+            var isSummedUp = findings.ToLookup(finding =>
                 finding.Severity < SumsUpAgeBelow && compilation.LintSettings.Rules[finding.Rule].IsAboutReleaseAge
             );
             if (isSummedUp.Contains(true))

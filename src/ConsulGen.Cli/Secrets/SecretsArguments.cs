@@ -13,6 +13,9 @@ internal sealed record SecretsArguments(
     string? VaultPasswordFile = null
 )
 {
+    /// <inheritdoc cref="Ownership.IsSameCluster"/>
+    public bool IsSameCluster { get; init; }
+
     /// <summary>The directory of the secrets, from the current directory.</summary>
     public string Directory => DirectoryOption ?? DefaultDirectory;
 
@@ -34,8 +37,12 @@ internal sealed record SecretsArguments(
     public void RequireOwn(CliContext context)
     {
         if (!Topology.RequiredSecrets.IsEmpty)
-            new Ownership(Topology, Inventory, context).RequireOwnSecrets(Directory);
+            CreateOwnership(context).RequireOwnSecrets(Directory);
     }
+
+    /// <inheritdoc cref="Ownership.RequireOwnBundle"/>
+    public void RequireOwnBundle(string output, CliContext context) =>
+        CreateOwnership(context).RequireOwnBundle(output, Directory);
 
     /// <summary>Gives access to the secrets for reading. It takes no lock.</summary>
     public StoredSecrets Open(AnsibleVault? vault) => new(new LocalDirectory(Directory), vault);
@@ -44,7 +51,7 @@ internal sealed record SecretsArguments(
     public SecretsRequest CreateRequest(CliContext context) =>
         new(new ExternalSecrets(Topology, context), FormatCommand("secrets"), RepairCommand: FormatCommand("secrets"))
         {
-            Inventory = new Ownership(Topology, Inventory, context).ChooseOwnerOfSecrets(Directory),
+            Inventory = CreateOwnership(context).ChooseOwnerOfSecrets(Directory),
         };
 
     /// <summary>A command line for the same inventory, directory and password file.</summary>
@@ -62,4 +69,7 @@ internal sealed record SecretsArguments(
     /// <param name="output">The directory of the bundles.</param>
     public string FormatPrepareCommand(string output) =>
         FormatCommand("prepare", output == CommandOptions.DefaultOutput ? [] : ["-o", output]);
+
+    private Ownership CreateOwnership(CliContext context) =>
+        new(Topology, Inventory, context) { IsSameCluster = IsSameCluster };
 }

@@ -10,7 +10,7 @@ internal abstract class CommandOptions
     public const string DefaultInventory = InventoryInput.DefaultPath;
 
     /// <summary>The directory of the bundles by default.</summary>
-    public const string DefaultOutput = "output";
+    public const string DefaultOutput = Core.Inventories.Inventory.UsualOutput;
 
     protected const string InventoryHelp =
         "A file, a directory, or - for standard input. Default: " + DefaultInventory + ".";

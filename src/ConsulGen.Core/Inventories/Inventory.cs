@@ -10,6 +10,9 @@ public sealed record Inventory(string Name)
     /// <summary>Where a repository keeps its inventories, beside <c>output</c> and <c>secrets</c>.</summary>
     public const string UsualDirectory = "inventories";
 
+    /// <summary>Where a repository keeps its bundles, unless commands get <c>--output</c>.</summary>
+    public const string UsualOutput = "output";
+
     /// <summary>The keys of <c>acl</c> that define objects. Levels don't inherit them.</summary>
     public static readonly ImmutableArray<string> AclObjectKeys =
     [

@@ -143,6 +143,9 @@ public sealed class Topology
     /// <inheritdoc cref="Inventory.Path"/>
     public string InventoryPath { get; init; } = "inventory.yml";
 
+    /// <summary>The directory of the bundles, from the same directory as <see cref="InventoryPath"/>.</summary>
+    public string OutputPath { get; private init; } = Inventory.UsualOutput;
+
     /// <summary>The lines of <c>header</c>, without comment signs. Empty without one.</summary>
     public string Header { get; init; } = "";
 
@@ -270,6 +273,10 @@ public sealed class Topology
     /// <summary>The same deployment with another name, which many files contain.</summary>
     public Topology WithName(string name) => name == Name ? this : Copy(Datacenters, name: name);
 
+    /// <param name="path">The new <see cref="OutputPath"/>. Null keeps it.</param>
+    public Topology WithOutput(string? path) =>
+        path is null || path == OutputPath ? this : Copy(Datacenters, output: path);
+
     public Topology With(AclDefinitions acl) => Copy(Datacenters, acl: acl);
 
     public Topology With(TemplateSet templates) =>
@@ -305,7 +312,8 @@ public sealed class Topology
         TemplateSet? templates = null,
         AclDefinitions? acl = null,
         IEnumerable<ConfigEntry>? bootstrapped = null,
-        string? name = null
+        string? name = null,
+        string? output = null
     ) =>
         new(name ?? Name, datacenters)
         {
@@ -317,6 +325,7 @@ public sealed class Topology
             IsImported = IsImported,
             Identity = Identity,
             InventoryPath = InventoryPath,
+            OutputPath = output ?? OutputPath,
             Header = Header,
             ConfigEntries = ConfigEntries,
             BootstrappedEntries = bootstrapped ?? BootstrappedEntries,

@@ -383,6 +383,36 @@ public sealed class CheckTests : IDisposable
         Assert.Contains("The old inventory can't be read", Consulgen(2, "check --no-bundle --base HEAD"));
     }
 
+    [ConditionalFact("git")]
+    public void infos_are_not_repeated_for_each_change()
+    {
+        Edit("2.1.1", "1.21.4");
+        Assert.Contains("unmaintained-release", Consulgen(0, "build " + Shop));
+        Assert.DoesNotContain("info", Consulgen(0, "build -q " + Shop));
+        Assert.Contains("info", Consulgen(1, "build -q --fail-on info " + Shop));
+        Commit();
+
+        Edit("acl: true", "acl: true\nheader: ours");
+        Assert.DoesNotContain(": info ", Consulgen(0, "check --no-bundle --base HEAD"));
+        Edit("1.21.4", "1.21.5");
+        Assert.Contains(": info ", Consulgen(0, "check --no-bundle --base HEAD"));
+    }
+
+    [ConditionalFact("git")]
+    public void printed_commands_keep_the_directory_of_the_bundle()
+    {
+        Consulgen(0, $"build {Shop} -o ./deploy/");
+        var readme = File.ReadAllText(_repository["deploy/shop/README.md"]);
+        Assert.Contains($"\nconsulgen apply {Shop} -o deploy\n", readme);
+        Consulgen(0, "build shop.yml -o ../deploy --check", directory: "inventories");
+        Commit();
+        Assert.StartsWith("No change", Consulgen(0, "check --base HEAD -o deploy"));
+
+        Edit("web[1:2]\": { address: \"10.0.1.[1:2]", "web[1:3]\": { address: \"10.0.1.[1:3]");
+        Consulgen(0, $"build {Shop} -o deploy");
+        Assert.Contains($"consulgen apply {Shop} -o deploy", Consulgen(0, "check --base HEAD -o deploy"));
+    }
+
     private string Consulgen(int exitCode, string arguments, string directory = "")
     {
         var result = CurrentDirectory.Run(_repository[directory], arguments.Split(' '));

@@ -87,9 +87,50 @@ public sealed class OwnershipTests : IDisposable
         File.Move(_scratch["inventory.yml"], _scratch["prod.yml"]);
         _scratch.Write("staging.yml", Staging);
 
-        Refuse("prod.yml", "prepare", "staging.yml");
-        Refuse("prod.yml", "build", "staging.yml");
+        Refuse("inventory.yml", "prepare", "staging.yml");
+        Refuse("inventory.yml", "build", "staging.yml");
         Succeed("prepare", "prod.yml");
+        Refuse("prod.yml", "prepare", "staging.yml", "--same-cluster");
+    }
+
+    [Theory]
+    [InlineData("prod.yml", false)]
+    [InlineData("prod.yml", true)]
+    [InlineData("inventories/prod.yml", false)]
+    public void an_old_copy_does_not_keep_an_inventory_from_its_bundle(string file, bool hasSecrets)
+    {
+        _scratch.Write(file, Production);
+        Succeed(hasSecrets ? ["prepare", file, "--new-cluster"] : ["build", file]);
+        _scratch.Write(file.Replace("prod", "old", StringComparison.Ordinal), Production);
+        _scratch.Write(file, Staging);
+
+        Succeed("build", file);
+    }
+
+    [Fact]
+    public void a_copy_that_replaces_its_servers_one_by_one_is_refused()
+    {
+        Start("prod.yml");
+        _scratch.Write("staging.yml", Production.Replace("0.[1:3]", "0.[3:5]", StringComparison.Ordinal));
+        Succeed("prepare", "staging.yml");
+        _scratch.Write("staging.yml", Production.Replace("0.[1:3]", "0.[4:6]", StringComparison.Ordinal));
+
+        Refuse("prod.yml", "prepare", "staging.yml");
+    }
+
+    [Fact]
+    public void a_copy_of_the_top_of_a_repository_is_refused()
+    {
+        Directory.CreateDirectory(_scratch[".git"]);
+        Start("inventory.yml");
+        foreach (var (path, text) in ReadFiles())
+            _scratch.Write(Path.Join("staging", Path.GetRelativePath(_scratch.Path, path)), text);
+        _scratch.Write("staging/inventory.yml", Staging);
+
+        var ran = CurrentDirectory.Run(_scratch["staging"], "prepare", "--new-cluster");
+
+        Assert.Equal(1, ran.ExitCode);
+        Assert.Contains("belongs to another inventory", ran.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -139,8 +180,9 @@ public sealed class OwnershipTests : IDisposable
         Succeed("build", first);
         Succeed("init", second);
 
-        Refuse(first, "build", second);
-        File.Delete(_scratch[first]);
+        var help = Refuse("another inventory", "build", second);
+        Assert.Contains($"`consulgen build {second} --force`", help, StringComparison.Ordinal);
+        Succeed("build", second, "--force");
         Succeed("build", second);
     }
 
@@ -186,6 +228,8 @@ public sealed class OwnershipTests : IDisposable
         foreach (var file in (string[])["prod.yml", "old.yml", "next.yml"])
             File.Delete(_scratch[file]);
         _scratch.Write("moved/live.yml", Production);
+        Assert.Contains("`--same-cluster`", Refuse("prod.yml", "prepare", "moved/live.yml"), StringComparison.Ordinal);
+        Succeed("prepare", "moved/live.yml", "--same-cluster");
         Succeed("prepare", "moved/live.yml");
         Assert.Equal(key, ShowKey("moved/live.yml"));
     }
@@ -218,7 +262,7 @@ public sealed class OwnershipTests : IDisposable
         _scratch.Write("secrets/consul/index.json", index.ToJsonString());
         _scratch.Write("staging.yml", Staging);
 
-        Refuse("prod.yml", "secrets", "staging.yml");
+        Refuse("another inventory", "secrets", "staging.yml");
         Assert.DoesNotContain("warning", Succeed("prepare", "prod.yml").Error, StringComparison.Ordinal);
 
         Assert.Equal(key, ShowKey("prod.yml"));

@@ -42,11 +42,11 @@ public sealed class ReplacedTemplateTests : IDisposable
                 + $"\ntemplates: {{ {string.Join(", ", names.Select(name => $"{name}: {name}.liquid"))} }}\n"
         );
 
-        var built = Tool.Run("build", inventory, "-o", _scratch["out"]);
+        var built = Tool.Run("build", inventory, "-o", _scratch["output"]);
 
         Assert.True(built.ExitCode == 0, built.Out + built.Error);
         var expected = ExampleBundles.Build(example).Files.ToDictionary(file => file.Path, file => file.Text);
-        var bundle = Assert.Single(Directory.GetDirectories(_scratch["out"]));
+        var bundle = Assert.Single(Directory.GetDirectories(_scratch["output"]));
         Assert.All(Directory.GetFiles(bundle, "*", SearchOption.AllDirectories), file =>
         {
             // Replaced alerts have no tests.

@@ -13,6 +13,9 @@ internal sealed record InventoryResult(string Path, Compilation? Inventory)
 
     public GateProblem? Problem { get; init; }
 
+    /// <summary>The findings of the old inventory. Empty without a base.</summary>
+    public ImmutableArray<Finding> BaseFindings { get; init; } = [];
+
     public bool IsUnreadable => Inventory is { Topology: null } || Problem?.Rule == GateRule.BaseUnreadable;
 
     /// <summary>The findings of <c>lint</c> if there is no plan. A plan selects those that count by itself.</summary>
@@ -47,6 +50,7 @@ internal sealed record InventoryResult(string Path, Compilation? Inventory)
     }
 
     /// <summary>The findings of <c>lint</c> that the plan leaves out, such as warnings that aren't new.</summary>
+    /// <remarks>Infos that the base had too aren't listed.</remarks>
     public List<Finding> ListUncountedFindings()
     {
         if (Plan is null || Inventory is null)
@@ -54,7 +58,9 @@ internal sealed record InventoryResult(string Path, Compilation? Inventory)
         var shown = Plan.Errors.Concat(Plan.NewWarnings).ToLookup(finding => finding.Span, finding => finding.Rule);
         // A risk that names its users says more than the finding at the same position.
         var explained = Plan.Risks.Where(risk => !risk.Users.IsEmpty).Select(risk => risk.Span).ToHashSet();
-        return [.. Inventory.Findings.Where(f => !shown[f.Span].Contains(f.Rule) && !explained.Contains(f.Span))];
+        var old = BaseFindings.Select(f => (f.Rule, f.Message)).ToHashSet();
+        var findings = Inventory.Findings.Where(f => f.Severity > Severity.Info || !old.Contains((f.Rule, f.Message)));
+        return [.. findings.Where(f => !shown[f.Span].Contains(f.Rule) && !explained.Contains(f.Span))];
     }
 
     /// <summary>Tries the possible causes, from the worst to the mildest.</summary>

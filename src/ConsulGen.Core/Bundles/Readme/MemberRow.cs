@@ -50,11 +50,12 @@ internal sealed record MemberRow(
         if (first.Pool is not null)
             return row;
         var zones = clients.Select(c => c.Zone).OfType<string>().Distinct().Order(NaturalOrder.Instance).ToList();
+        var networks = HostNames.Short(datacenter.Networks, MaxNames);
         return row with
         {
             Names = first.Group is null ? "clients" : $"group {first.Group}",
             Directory = first.IsManaged ? $"hosts/{datacenter.Name}" : null,
-            Addresses = HostNames.Short(datacenter.Networks, MaxNames),
+            Addresses = networks.Length > 0 ? networks : "in the inventory",
             Zone = zones.Count <= MaxNames ? string.Join(", ", zones) : "many",
         };
     }

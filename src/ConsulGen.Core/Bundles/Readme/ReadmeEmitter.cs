@@ -143,8 +143,11 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
 
     public IEnumerable<string> UiUrls => WebUi.ListUrls(topology);
 
-    /// <summary>The usual directory of the playbook.</summary>
-    public string Deploy => $"output/{Name}/deploy";
+    /// <summary>The value of <c>--output</c> for commands that write the bundle. Null for the default.</summary>
+    public string? Output => topology.OutputPath == Inventories.Inventory.UsualOutput ? null : topology.OutputPath;
+
+    /// <summary>The directory of the playbook.</summary>
+    public string Deploy => $"{topology.OutputPath}/{Name}/deploy";
 
     public bool HasCertificates => _secrets.Clusters.Any(c => c.Certificates.Count > 0);
 
