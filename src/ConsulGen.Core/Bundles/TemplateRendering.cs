@@ -25,9 +25,11 @@ public static class TemplateRendering
         if (topology.Templates == TemplateSet.BuiltIn)
             return false;
         var found = new FindingBag();
-        var bundle = BundleBuilder.Build(topology.With(topology.Templates.ReportingTo(found)));
+        var templates = topology.Templates.ReportingTo(found);
+        var bundle = BundleBuilder.Build(topology.With(templates));
         for (var part = 0; part < bundle.Parts; part++)
             bundle.Part(part);
+        templates.ReportUnused();
         findings.Add(found);
         return found.Findings.Count > 0;
     }

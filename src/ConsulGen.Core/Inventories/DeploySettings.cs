@@ -33,6 +33,14 @@ public sealed record DeploySettings(
                 "`deploy.api` must be an `https` or `unix` URL without a user. Only a loopback address can use `http`.",
                 "Write it like `https://consul.example.org:8501`. To send tokens unencrypted, set `deploy.allow_http`."
             );
+        if (allowsHttp && api?.Text.StartsWith("http:", StringComparison.OrdinalIgnoreCase) is not true)
+            UnusedSettings.Report(
+                findings,
+                map["allow_http"]!.Span,
+                "deploy.allow_http",
+                "`deploy.api` is no `http` URL",
+                "Remove it. It isn't needed for agents that a deployment reaches through SSH."
+            );
         var external = map["hosts"] is ScalarValue { Text: "external" } hosts ? hosts.Span : SourceSpan.None;
         if (external.Exists && api is null)
             findings.Add(

@@ -10,7 +10,7 @@ namespace ConsulGen.Core.Inventories;
 /// <param name="IsSwitch">Whether <c>true</c> is short for an empty map, and <c>false</c> for null.</param>
 /// <param name="ShortFor">If the value is a single word, it stands for a map with this key.</param>
 /// <param name="UsedBy">The hosts that use it, or null for all. <c>unused-setting</c> reports the key at a level
-/// without such hosts, except at the top.</param>
+/// without such hosts.</param>
 /// <param name="IsCopied">Whether hosts get the value as it is, with expanded placeholders. It is then in
 /// <c>Host.Settings</c>, where emitters, <c>inspect</c> and <c>plan</c> find it. Other keys have a reader in
 /// <c>Resolving</c>.</param>
@@ -120,6 +120,8 @@ public enum HostKinds
     Nginx = 4,
     OtherLoadBalancers = 8,
     WithFirewall = 16,
-    Agents = SystemdAgents | SupervisorAgents,
+    WithAcl = 32,
+    OtherAgents = 64,
+    Agents = SystemdAgents | SupervisorAgents | OtherAgents,
     LoadBalancers = Nginx | OtherLoadBalancers,
 }

@@ -152,6 +152,25 @@ public sealed class InstallReportTests : IDisposable
     }
 
     [ConditionalFact(Needs.Time)]
+    public void a_retry_after_the_first_installation_is_no_takeover_unless_another_agent_has_run_since()
+    {
+        const string Snapshot = "/opt/consul/serf/local.snapshot";
+        Succeed("apply", "--keep-rollback");
+        _host.Write(Snapshot, "");
+        Succeed("rollback");
+        Assert.Empty(Check("takeover"));
+
+        File.SetLastWriteTimeUtc(_host.Root + Snapshot, DateTime.UtcNow.AddMinutes(1));
+        Assert.Equal(["takeover yes"], Check("takeover"));
+
+        // The rollback of a takeover leaves the other agent's data.
+        File.SetLastWriteTimeUtc(_host.Root + Snapshot, DateTime.UtcNow);
+        Succeed("apply", "--keep-rollback");
+        Succeed("rollback");
+        Assert.Equal(["takeover yes"], Check("takeover"));
+    }
+
+    [ConditionalFact(Needs.Time)]
     public void says_whether_only_the_firewall_changes()
     {
         const string Client = "dc1: { clients: { hosts: { c1: { address: 10.0.7.7 } } },";

@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace ConsulGen.Tests.Inventories;
 
 /// <summary>A first guess gets one error, whose help leads to an inventory without errors.</summary>
@@ -37,6 +39,20 @@ public sealed class HintTests
     [InlineData("telemetry: {}", "Move it below `agent`.", "agent: { telemetry: { disable_hostname: true } }")]
     [InlineData("agent: { files: {} }", "Move it out of `agent`", "files: {}")]
     [InlineData("groups: { web: {} }", "`servers` or `clients`", "")]
+    [InlineData("queries: { web: { service: web } }", "`prepared_queries`", "prepared_queries: { a: { service: a } }")]
+    [InlineData("format: json", "`consul: { config_format: json }`", "consul: { config_format: json }")]
+    [InlineData("consul: { format: json }", "`config_format`", "consul: { config_format: json }")]
+    [InlineData("encrypt: true", "`gossip: true`", "gossip: true")]
+    [InlineData("iface: eth0", "`agent: { bind_addr:", """agent: { bind_addr: '{{ GetInterfaceIP "eth0" }}' }""")]
+    [InlineData(
+        "consul: { package: consul }",
+        "`consul: { install: external, binary: /usr/bin/consul }`",
+        "consul: { install: external, binary: /usr/bin/consul }"
+    )]
+    [InlineData("supervisor: { environment: { A: 2 } }", "`environment: {", "environment: { A: 2 }")]
+    [InlineData("systemd: { Service: { Environment: { A: 2 } } }", "`environment: {", "environment: { A: 2 }")]
+    [InlineData("agent: { data_dir: false }", "Remove it, or", "")]
+    [InlineData("agent: { node_meta: { big: true } }", "in quotes", "agent: { node_meta: { big: 'true' } }")]
     [InlineData("wibble: 1", "`consulgen explain inventory`", "")]
     [InlineData("prometheus: { jobs: { a: { tags: [a], filter: x } } }", "`relabel_configs`", "")]
     [InlineData("prometheus: { jobs: { a: { tags: [a], node_meta: {} } } }", "__meta_consul_metadata_", "")]
@@ -66,6 +82,9 @@ public sealed class HintTests
     [InlineData("tags: [a]", "`services: {", "services: { web: { port: 80, tags: [a] } }")]
     [InlineData("timeout: 5s", "To list the valid keys", "")]
     [InlineData("ansible_port: 2222", "`deploy.ansible_inventory`", "")]
+    [InlineData("pool: {}", "can be a pool", "")]
+    [InlineData("node_id: false", "Remove it, and Consul creates", "")]
+    [InlineData("wibble: 1", "explain datacenters.NAME.clients.hosts.NAME`", "")]
     [InlineData("config_entries: []", "the top of the inventory", "")]
     [InlineData("groups: [web]", "`traits`", "")]
     public void on_a_host(string guess, string help, string followed) =>
@@ -116,11 +135,45 @@ public sealed class HintTests
         Assert.Equal(isShown, Assert.Single(findings, IsError).Message.Contains(file, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void each_fixed_hint_is_followed_above()
+    {
+        var helps = ListGuesses(nameof(at_the_top)).Select(guess => Compile(top: guess))
+            .Concat(ListGuesses(nameof(on_a_host)).Select(guess => Compile(host: guess)))
+            .SelectMany(inventory => inventory.Findings, (_, finding) => finding.Help);
+
+        Assert.Empty(MisplacedKeys.Hints.Select(hint => hint.Help).Except(helps));
+
+        static IEnumerable<string> ListGuesses(string test) =>
+            from attribute in typeof(HintTests).GetMethod(test)!.CustomAttributes
+            where attribute.AttributeType == typeof(InlineDataAttribute)
+            let arguments = (IEnumerable<CustomAttributeTypedArgument>)attribute.ConstructorArguments[0].Value!
+            select (string)arguments.First().Value!;
+    }
+
+    [Fact]
+    public void a_second_agent_on_a_machine_gets_all_its_keys_at_once()
+    {
+        const string Hosts = """
+            datacenters:
+              dc1:
+                servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+                clients: { hosts: { c1: { address: 10.0.1.1 }, c2: { address: 10.0.1.1, KEYS } } }
+            """;
+        var help = Inputs.Findings(Fill("")).Single(finding => finding.Rule == "path-collision").Help!;
+
+        var settings = Regex.Matches(help, "`([^`]+)`").Select(match => match.Groups[1].Value);
+        Assert.Empty(Inputs.Findings(Fill(string.Join(", ", settings))).Where(IsError).Select(Inputs.Show));
+
+        static string Fill(string keys) => Hosts.Replace("KEYS", keys, StringComparison.Ordinal);
+    }
+
     /// <summary>Each command that a help names prints the keys.</summary>
     [Theory]
     [InlineData("inventory", "datacenters")]
     [InlineData("prometheus.jobs.NAME", "metrics_path")]
-    [InlineData("datacenters.NAME.servers.hosts.NAME", "wan_address")]
+    [InlineData("datacenters.NAME.clients.hosts.NAME", "wan_address")]
+    [InlineData("datacenters.NAME.load_balancers", "listeners")]
     public void explain_lists_the_valid_keys(string place, string key) =>
         Assert.Matches($"\n- keys: .*{key}", Tool.Run("explain", place).Out);
 

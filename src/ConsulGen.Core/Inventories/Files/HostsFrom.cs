@@ -52,6 +52,15 @@ public sealed class HostsFrom
         _findings = findings;
         _remainingHosts = 4 * Limits.Hosts;
         var expanded = ExpandDatacenters(root);
+        var defaults = root.Entries.FirstOrDefault(entry => entry.Key.Text == Key);
+        if (defaults is { Value: YamlMapping } && _lists.Count == 0 && !_isUnreadable)
+            UnusedSettings.Report(
+                findings,
+                defaults.Key.Span,
+                Key,
+                "no role or group takes its hosts from a file",
+                "Add a `hosts_from` to `servers` or `clients`, such as `hosts_from: { group: consul }`. Or remove it."
+            );
         return _isUnreadable ? null : expanded;
     }
 

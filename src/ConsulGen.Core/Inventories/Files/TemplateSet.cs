@@ -69,7 +69,7 @@ public sealed class TemplateSet
                 continue;
             var (template, problem) = Template.Parse(source.Text, dropsTagLines: true);
             if (template is not null)
-                replacements[name] = new Replacement(source, template);
+                replacements[name] = new Replacement(source, template, span);
             else
                 Report(name, source, problem!, findings);
         }
@@ -79,10 +79,23 @@ public sealed class TemplateSet
 
     /// <summary>A copy that reports problems instead of throwing. Only one thread may use it.</summary>
     internal TemplateSet ReportingTo(FindingBag findings) =>
-        new(_replacements.ToDictionary(r => r.Key, r => new Replacement(r.Value.Source, r.Value.Template)), findings)
+        new(_replacements.ToDictionary(r => r.Key, r => r.Value with { Uses = 0, HasFailed = false }), findings)
         {
             Hosts = Hosts,
         };
+
+    /// <summary>Reports the replacements that haven't been rendered since <see cref="ReportingTo"/>.</summary>
+    internal void ReportUnused()
+    {
+        foreach (var (name, replacement) in _replacements.Where(entry => entry.Value.Uses == 0))
+            UnusedSettings.Report(
+                _findings!,
+                replacement.KeySpan,
+                $"templates.{name}",
+                "no file of this bundle comes from that template",
+                "Remove it, or turn on the feature that it is for."
+            );
+    }
 
     internal TemplateSet WithHosts(MapValue hosts) => new(_replacements) { Hosts = hosts };
 
@@ -172,7 +185,7 @@ public sealed class TemplateSet
     }
 
     /// <summary>A user's template. Its properties change only after <see cref="ReportingTo"/>.</summary>
-    private sealed record Replacement(SourceText Source, Template Template)
+    private sealed record Replacement(SourceText Source, Template Template, SourceSpan KeySpan)
     {
         public int Uses { get; set; }
 

@@ -61,8 +61,8 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         (
             "config_dir",
             "url download_url zip_url mirror archive archive_path",
-            "For a mirror, add `--mirror URL` to `apply`. For your own binary, set `install: local`, and add "
-                + "`--binaries DIR`."
+            "For a mirror, add `--mirror URL` to `apply`. For your own binary, set `consul: { install: local }`, and "
+                + "add `--binaries DIR`."
         ),
         (
             "config_dir",
@@ -101,11 +101,11 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             return null;
         if (FindHint(key) is { } hint)
             return hint;
-        if (Allows(key))
+        if (key != written && Allows(key))
             return $"Did you mean `{key}`?";
         if (Allows(key + "_file"))
             return $"Keep the value in a file, and set `{key}_file` to its path.";
-        if ((SuggestDeeperLevel(written) ?? SuggestNearbyPlace(written, key)) is { } move)
+        if ((SuggestDeeperLevel(written) ?? SuggestAclObject(key) ?? SuggestNearbyPlace(written, key)) is { } move)
             return move;
         var isMisspelled = KeySynonyms.Suggest(written, schema.Properties.Keys) is not null;
         return isMisspelled ? null : FindHint("*") ?? SuggestDistantPlace(written, key);
@@ -163,16 +163,26 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         return isHost ? "If it is a host, move it below `hosts`." : null;
     }
 
+    /// <summary>Each level has <c>acl</c>, but only the top can define its objects.</summary>
+    private string? SuggestAclObject(string key)
+    {
+        var name = key.Replace('.', '_').Replace("acl_", "", StringComparison.Ordinal);
+        var isLowerLevel = Allows("agent") && !Allows("datacenters");
+        return isLowerLevel && Inventory.AclObjectKeys.Contains(name)
+            ? $"Write `{Nest(["acl", name])}` at the top instead."
+            : null;
+    }
+
     /// <summary>Searches the levels above, and the keys directly below the mapping's own.</summary>
     private string? SuggestNearbyPlace(string written, string key)
     {
         var isLevel = Allows("agent");
-        if (isLevel && root.Properties.ContainsKey(key) && key is not ("name" or "id"))
+        if (isLevel && FitsAtTop(written, key) && key is not ("name" or "id"))
             return "Move it to the top of the inventory.";
         var places = SchemaPlace
             .ListFrom(schema)
             .TakeWhile(place => place.Path.Length <= 2)
-            .Where(place => place.Path is [_, var name] && name == key && !place.Schema.IsDeprecated)
+            .Where(place => place.Path is [_, var name] && name == key && Fits(written, place.Schema))
             .ToList();
         if (places.Count == 0)
             return null;
@@ -189,7 +199,7 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         if (words.Contains('_', StringComparison.Ordinal) && Find(schema) is { } below)
             return $"Write it as `{Nest(below.Path)}`.";
         // The settings of Consul are a natural guess below `consul`. In other sections, the key means something else.
-        if (mappingKey == "consul" && root.Properties.ContainsKey(key))
+        if (mappingKey == "consul" && FitsAtTop(written, key))
             return "Move it out of `consul`, and put it beside it.";
         if (mappingKey == "consul")
             return new MisplacedKeys(root, root, mapping, mappingKey: null).Suggest(written);
@@ -197,10 +207,27 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         return isSpecific && Find(root) is { } place ? $"Write `{Nest(place.Path)}` at the top instead." : null;
 
         SchemaPlace? Find(JsonSchema start) =>
-            SchemaPlace.ListFrom(start).FirstOrDefault(at => !at.Schema.IsDeprecated && EndsWithWords(at.Path));
+            SchemaPlace.ListFrom(start).FirstOrDefault(at => EndsWithWords(at.Path) && Fits(written, at.Schema));
 
         bool EndsWithWords(ImmutableArray<string> path) =>
             Enumerable.Range(0, path.Length).Any(skipped => string.Join('_', path.Skip(skipped)) == words);
+    }
+
+    private bool FitsAtTop(string written, string key) =>
+        root.Properties.TryGetValue(key, out var place) && Fits(written, place.ActualSchema);
+
+    /// <summary>Whether a key's value has the shape for another place. If not, that key only has its name.</summary>
+    private bool Fits(string written, JsonSchema place)
+    {
+        var shapes = mapping[written] switch
+        {
+            YamlMapping => JsonObjectType.Object,
+            YamlSequence => JsonObjectType.Array,
+            YamlScalar { Plain: true, Text: "true" or "false" } => JsonObjectType.Boolean,
+            YamlScalar { IsNull: false } => ~(JsonObjectType.Object | JsonObjectType.Array | JsonObjectType.Null),
+            _ => place.Type,
+        };
+        return !place.IsDeprecated && (place.Type == JsonObjectType.None || (place.Type & shapes) != 0);
     }
 
     /// <summary>Such as <c>agent: { ports: { dns: … } }</c>.</summary>

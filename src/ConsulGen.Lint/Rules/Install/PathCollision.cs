@@ -63,7 +63,7 @@ internal sealed class PathCollision : LintRule
             report(
                 agent.Span,
                 $"{hosts} have the same address, {agent.Address}. On one machine, they overwrite each other's files.",
-                $"Correct the address. If they do share a machine, give one of them `port_offset: 100`, and set "
+                $"Correct the address. If they do share a machine, give one of them `port_offset: 10000`, and set "
                     + $"{settings}."
             );
             return;

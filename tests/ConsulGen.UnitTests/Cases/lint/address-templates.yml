@@ -18,7 +18,7 @@ datacenters:
           agent:
             addresses: { dns: "{{ getprivateip }}", http: "{{ GetInterfaceIP eth0 }}", https: '{{ GetPrivateInterfaces | sortBy "size" }}' }
             client_addr: "127.0.0.1 {{ GetNothing | Whatever }}"
-            retry_join: [10.0.0.1, "{{ .Name }} {{ GetPublicIp }}"]
+            retry_join: [10.0.0.1, "{{ range . }}{{ .Name }}{{ end }} {{ GetPublicIp }}"]
             recursors: ["{{}}", "{{ -}}"]
         braces:
           address: 10.0.1.3
