@@ -217,9 +217,13 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         root.Properties.TryGetValue(key, out var place) && Fits(written, place.ActualSchema);
 
     /// <summary>Whether a key's value has the shape for another place. If not, that key only has its name.</summary>
-    private bool Fits(string written, JsonSchema place)
+    private bool Fits(string written, JsonSchema place) => !place.IsDeprecated && HasShape(mapping[written], place);
+
+    private static bool HasShape(YamlNode? value, JsonSchema place)
     {
-        var shapes = mapping[written] switch
+        if (value is YamlSequence { Items: [var first, ..] } && place.Item is { } item)
+            return HasShape(first, item.ActualSchema);
+        var shapes = value switch
         {
             YamlMapping => JsonObjectType.Object,
             YamlSequence => JsonObjectType.Array,
@@ -227,7 +231,7 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             YamlScalar { IsNull: false } => ~(JsonObjectType.Object | JsonObjectType.Array | JsonObjectType.Null),
             _ => place.Type,
         };
-        return !place.IsDeprecated && (place.Type == JsonObjectType.None || (place.Type & shapes) != 0);
+        return place.Type == JsonObjectType.None || (place.Type & shapes) != 0;
     }
 
     /// <summary>Such as <c>agent: { ports: { dns: … } }</c>.</summary>
