@@ -18,6 +18,9 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
     /// <summary>The directory that has the inventory's files.</summary>
     private string Home => Directory.Exists(inventory) ? inventory : InventoryInput.DirectoryOf(inventory);
 
+    /// <summary>Whether <see cref="Home"/> is the top of a Git repository.</summary>
+    private bool IsRepository => Path.Exists(Path.Join(Home, ".git"));
+
     /// <summary>The inventory in messages.</summary>
     private string Shown => inventory == "-" ? "the inventory from standard input" : inventory;
 
@@ -98,7 +101,7 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
     {
         var home = new DirectoryInfo(LinkPolicy.NameOf(Home));
         var secrets = Path.GetFullPath(LinkPolicy.NameOf(directory));
-        if (home.Parent is null || !LinkPolicy.IsBelow(secrets, home.FullName) || Path.Exists(Path.Join(Home, ".git")))
+        if (home.Parent is null || !LinkPolicy.IsBelow(secrets, home.FullName) || IsRepository)
             return null;
         return $"{LocalPath.GetRelativePath(secrets, home.Parent.FullName)}/{home.Name}/";
     }
@@ -113,11 +116,18 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
         Directory.Exists(directory) ? new StoredSecrets(new LocalDirectory(directory)).ReadIndexes() : [];
 
     /// <summary>The path of the inventory that made the secrets, from the current directory. It can be gone.</summary>
-    private static string? FindMaker(string directory, SecretIndex index)
+    private string? FindMaker(string directory, SecretIndex index)
     {
-        if (index.Inventory is not { } path || path.Any(char.IsControl))
+        if (index.Inventory is not { } recorded || recorded.Any(char.IsControl))
             return null;
-        return LocalPath.GetRelativePath(LinkPolicy.NameOf("."), Path.Combine(LinkPolicy.NameOf(directory), path));
+        var path = Path.GetFullPath(recorded, Path.GetFullPath(LinkPolicy.NameOf(directory)));
+        // Secrets from before `git init` record the name of the repository's directory. A clone can have another one.
+        var home = new DirectoryInfo(LinkPolicy.NameOf(Home));
+        var hasSecrets = LinkPolicy.IsBelow(Path.GetFullPath(LinkPolicy.NameOf(directory)), home.FullName);
+        if (!Path.Exists(path) && IsRepository && hasSecrets && home.Parent is { } parent)
+            if (LocalPath.GetRelativePath(parent.FullName, path).Split('/', 2) is [not "..", var below])
+                path = Path.Join(home.FullName, below);
+        return LocalPath.GetRelativePath(LinkPolicy.NameOf("."), path);
     }
 
     private void RequireSameId(string directory, SecretIndex index)

@@ -168,7 +168,7 @@ public sealed class InitFromAnsibleTests : IDisposable
         );
 
         var output = Consulgen(0, "init", "--from", "hosts");
-        Assert.Matches("(?s)public address of s1, s2, s3.*in lan_ip, set.*in vpn_ip, set.* for s2, s3, w1", output);
+        Assert.Matches(@"(?s)public address of s\[1:3].*in lan_ip, set.*in vpn_ip, set.* for s.*3.*w1", output);
         Assert.DoesNotMatch("resolver|s3cr3t", output + File.ReadAllText(_scratch["inventory.hosts.json"]));
         Assert.Contains("warning public-address-without-firewall", Consulgen(0, "lint"), StringComparison.Ordinal);
 

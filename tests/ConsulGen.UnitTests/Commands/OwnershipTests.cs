@@ -134,6 +134,20 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Fact]
+    public void a_clone_with_another_name_leaves_the_record_of_the_secrets_alone()
+    {
+        _scratch.Write("first/inventory.yml", Production);
+        Assert.Equal(0, CurrentDirectory.Run(_scratch["first"], "prepare", "--new-cluster").ExitCode);
+        Directory.Move(_scratch["first"], _scratch["clone"]);
+        Directory.CreateDirectory(_scratch["clone/.git"]);
+        var before = ReadFiles();
+
+        Assert.Equal(0, CurrentDirectory.Run(_scratch["clone"], "prepare").ExitCode);
+
+        Assert.Equal(before, ReadFiles());
+    }
+
+    [Fact]
     public void a_copy_that_was_built_before_its_first_edit_takes_nothing_over()
     {
         Start("prod.yml");

@@ -163,7 +163,7 @@ public sealed partial class AclDefinitionReader
     {
         if (topology.RequiredSecrets.Acl.IsEmpty && acl.Entries is [var first, ..])
             _findings.Add(
-                "unused-setting",
+                UnusedSettings.Rule,
                 first.KeySpan,
                 $"`acl.{first.Key}` has no effect, because no cluster has ACLs and Consul "
                     + $"{Feature.ChosenTokenSecrets.Since.General} or later.",

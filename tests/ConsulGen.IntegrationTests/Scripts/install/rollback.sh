@@ -21,8 +21,9 @@ for bundle in good quiet unreachable; do cp -r secrets/rootfs "$bundle/hosts/dc1
 install unreachable >said
 grep -m 1 ^server1: said | grep -o -e 'consul did not start' -e 'cannot assign requested address' | uniq
 tail -n 1 said | grep -o 'the old files are back'
+# The agent's data stays, and so does the note that a retry is no takeover.
 echo "tables: $(nft list tables | wc -l)," \
-    "files: $(find /etc/consul.d /var/lib/consulgen /etc/nftables.d -type f 2>/dev/null | wc -l)"
+    "files: $(find /etc/consul.d /var/lib/consulgen /etc/nftables.d -type f ! -name '*.attempt' 2>/dev/null | wc -l)"
 
 install good | tail -n 1
 until consul kv put kept yes >/dev/null 2>&1; do sleep 0.2; done
