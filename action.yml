@@ -5,7 +5,7 @@ inputs:
     description: In a monorepo, the directory in which you run ConsulGen. The other paths start there
     default: ''
   inventories:
-    description: One file, directory or pattern per line. By default, inventory.yml and inventories/*.yml
+    description: One file, directory or pattern per line. By default, the same as for consulgen check
     default: ''
   bundles:
     description: Directory of the committed bundles. Leave it empty if you don't commit them

@@ -12,7 +12,7 @@ consulgen:
     CONSULGEN_PROGRAM: ''
     # In a monorepo, the directory in which you run ConsulGen. The other paths start there.
     WORKING_DIRECTORY: ''
-    # Files, directories or patterns, with spaces between them. By default, inventory.yml and inventories/*.yml.
+    # Files, directories or patterns, with spaces between them. By default, the same as for consulgen check.
     INVENTORIES: ''
     # Leave it empty if you don't commit the bundles.
     BUNDLES: output

@@ -67,6 +67,9 @@ public sealed record Compilation
     /// <summary>The new content of the files of <c>hosts_from</c>. Empty unless the hosts were exported.</summary>
     public ImmutableArray<SourceText> HostExports { get; internal init; } = [];
 
+    /// <summary>The files of <c>hosts_from</c> that are exports of <c>deploy.ansible_inventory</c>.</summary>
+    public ImmutableArray<string> AnsibleExports { get; internal init; } = [];
+
     public bool HasErrors => Findings.Any(f => f.Severity == Severity.Error);
 
     /// <summary>

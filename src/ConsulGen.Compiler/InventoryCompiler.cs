@@ -72,6 +72,7 @@ public static class InventoryCompiler
             Topology = topology,
             Source = new InventorySource(root, files, secrets.Spans),
             HostExports = [.. document.HostExports],
+            AnsibleExports = [.. document.AnsibleExports],
             Files = [.. usedFiles.DistinctBy(file => file.Location)],
             Secrets = secrets,
         };

@@ -28,7 +28,7 @@ public enum Verdict
 /// <param name="Cause">One sentence, which can contain text from an inventory. Empty if nothing is wrong.</param>
 public sealed record Decision(Verdict Verdict, string Cause = "")
 {
-    /// <summary>Whether the cause is an accepted risk, for which no <c>--fail-on</c> fails.</summary>
+    /// <summary>Whether the cause is an accepted risk, which by itself fails no <c>--fail-on</c>.</summary>
     public bool IsAccepted { get; private init; }
 
     /// <summary>The words with which a heading starts.</summary>
@@ -42,7 +42,7 @@ public sealed record Decision(Verdict Verdict, string Cause = "")
             _ => "Safe",
         };
 
-    /// <summary>Such as "Safe." or "Blocked: The app `shop` would find no `db`."</summary>
+    /// <summary>Such as "No change." or "Blocked: The app `shop` would find no `db`."</summary>
     public string Heading => Cause == "" ? $"{Label}." : $"{Label}: {Cause}";
 
     /// <summary>Takes the first sentence of a message as the cause.</summary>
@@ -68,14 +68,19 @@ public sealed record Decision(Verdict Verdict, string Cause = "")
         if (worst is not null)
             return FromRisk(Verdict.Warning, worst);
 
-        if (plan.Unchecked is [var first, .. var others])
+        if (plan.Accepted.Select(accepted => accepted.Risk).Where(IsCause).MaxBy(Rank) is { } risk)
         {
-            var more = others.IsEmpty ? "" : $", and {Quantity.Format(others.Length, "more part")}";
-            return new Decision(Verdict.NotChecked, $"Review {first.Subject}{more}.");
+            var harm = FromRisk(Verdict.Warning, risk).Cause;
+            return new(Verdict.Warning, $"{harm} You have accepted this as `{risk.Rule}`.") { IsAccepted = true };
         }
 
-        if (plan.Accepted.Select(accepted => accepted.Risk).Where(IsCause).MaxBy(Rank) is { } risk)
-            return new Decision(Verdict.Warning, $"You have accepted the risk `{risk.Rule}`.") { IsAccepted = true };
+        if (plan.Unchecked is [var first, .. var others])
+        {
+            var rest = Quantity.Format(others.Length, "more part");
+            var more = others.IsEmpty ? "" : $", and {(first.Task is null ? "" : "review ")}{rest}";
+            return new Decision(Verdict.NotChecked, $"{first.Task ?? $"Review {first.Subject}"}{more}.");
+        }
+
         if (plan.HasManualTasks)
             return new Decision(Verdict.ManualTasks);
         return new Decision(plan.Changes.IsEmpty ? Verdict.NoChange : Verdict.Safe);

@@ -91,7 +91,8 @@ internal static class NewWarnings
                where !risks.Exists(risk => risk.Issue == match.Issue)
                select warning with
                {
-                   Message = match.Message,
+                   Message = $"This change exposes you to a bug of Consul {match.Agent.Version}: "
+                       + $"{match.Issue.Consequence} Where it occurs: {match.Issue.Condition}.",
                    Help = match.Issue.Fix(match.Agent, match.Datacenter, next),
                };
     }

@@ -43,14 +43,17 @@ public static class Planner
         var unexplained = new UnexplainedChanges(change, text).Find(objects, bundle, settings.DeployedBy).ToList();
         var newWarnings = NewWarnings.Find(old, next, found, change);
         var notJudged = new UncheckedChanges(old, next, change, replaced, text);
+        ImmutableArray<UncheckedChange> notChecked = next.HasErrors
+            ? []
+            : [.. settings.Unread, .. unexplained, .. notJudged.Find(risks, newWarnings)];
         var plan = new ChangePlan(change, risks)
         {
             Errors = errors,
             OldErrors = [.. old?.Findings.Where(f => f.Severity == Severity.Error) ?? []],
             NewWarnings = newWarnings,
             Accepted = accepted,
-            Changes = ChangeList.Create(change, objects, text, settings.Hosts),
-            Unchecked = next.HasErrors ? [] : [.. unexplained, .. notJudged.Find(risks, newWarnings)],
+            Changes = ChangeList.Create(change, objects, text, settings.Hosts, notChecked),
+            Unchecked = notChecked,
         };
         var isReview = old is { IsDeployedSource: false } && canBuild;
         if (isReview && !plan.HasChanges)
@@ -217,6 +220,9 @@ public sealed record PlanSettings
     /// <summary>The emitter with which <see cref="CommittedBundle"/> would be built today.</summary>
     public IDeployEmitter? DeployEmitter { get; init; }
 
+    /// <summary>The inputs that have changed, and that the plan can't read, such as an Ansible inventory.</summary>
+    public ImmutableArray<UncheckedChange> Unread { get; init; } = [];
+
     /// <summary>The indexes of the clusters whose secrets are in Git.</summary>
     public ImmutableArray<SecretsChange> Secrets { get; init; } = [];
 
@@ -292,7 +298,7 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
         {
             if (Verdict == Verdict.Blocked)
                 return Severity.Error;
-            if (Decision is { Verdict: >= Verdict.NotChecked, IsAccepted: false })
+            if (Decision is { Verdict: >= Verdict.NotChecked, IsAccepted: false } || !Unchecked.IsEmpty)
                 return Severity.Warning;
             return Risks.Where(r => RiskCatalog.All[r.Rule].ManualTask is null).Max(r => (Severity?)r.Severity);
         }

@@ -112,10 +112,31 @@ class Apps(Case):
             return {"Node": {"Node": node}, "Service": {"Service": "db", "Tags": tags}, "Checks": [{"Status": status}]}
 
         running = [create_instance("db1", "passing", ["main", "db1"]), create_instance("db2", "passing", [])]
-        self.assertEqual(list_lost_selections(running, {"db1"}), [])
+        self.assertEqual(list_lost_selections(running, {"db1"}, set()), [])
         starting = create_instance("db3", "critical", ["main"])
-        self.assertEqual(list_lost_selections([*running, starting], {"db1"}), ["main.db"])
-        self.assertEqual(list_lost_selections([*running, create_instance("db3", "passing", ["main"])], {"db1"}), [])
+        self.assertEqual(list_lost_selections([*running, starting], {"db1"}, set()), ["main.db"])
+        healthy = create_instance("db3", "passing", ["main"])
+        self.assertEqual(list_lost_selections([*running, healthy], {"db1"}, set()), [])
+
+    def test_a_renamed_host_is_replaced_only_while_another_instance_is_healthy(self) -> None:
+        self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
+        others = [agent for agent in self.story.world.datacenters["dc1"].agents if agent.name in ("web1", "web2")]
+        for agent in others:
+            agent.data.maintenance = "by hand"
+        self.story.wait(5)
+        outcomes = self.story.deploy(commits.RENAMED_CLIENT, prune_all=True)
+        self.fails(outcomes, "other hosts to take over from web3", "web has no other healthy instance")
+        others[0].data.maintenance = ""
+        self.succeeds(self.story.deploy(commits.RENAMED_CLIENT, prune_all=True), "web3: removed")
+
+    def test_the_last_instance_stays_while_its_optional_successor_is_off(self) -> None:
+        machine = self.story.find_machine("web2")
+        self.succeeds(self.story.deploy(commits.ONE_CLIENT, prune_all=True))
+        machine.power_off()
+        outcomes = self.story.deploy(commits.OPTIONAL_SUCCESSOR, prune_all=True)
+        self.fails(outcomes, "other hosts to take over from web1", "web has no other healthy instance")
+        self.story.heal()
+        self.succeeds(self.story.deploy(commits.OPTIONAL_SUCCESSOR, prune_all=True), "web1: removed")
 
     def test_the_preview_of_a_restart_names_a_service_with_one_instance(self) -> None:
         self.assertNotIn("only healthy instance", self.story.restart(is_check=True).text)

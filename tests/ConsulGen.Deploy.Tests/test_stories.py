@@ -72,6 +72,12 @@ class Deployments(Case):
             self.story.find_machine(name).state = {**state, "dc1": record.encode()}
         self.fails(self.story.deploy(commits.BAD_SLOW_CHECK), "failing-checks")
 
+    def test_agents_stay_the_same_with_and_without_an_address_template(self) -> None:
+        for variant in (commits.TEMPLATE, commits.BASE):
+            outcomes = self.story.deploy(variant)
+            self.succeeds(outcomes, "Restart server1", "Restart web1")
+            self.assertNotIn("Remove", outcomes.text)
+
     def test_no_server_restarts_after_autopilot_has_dropped_a_dead_one(self) -> None:
         self.story.fail("off", "server1")
         self.story.wait(45)

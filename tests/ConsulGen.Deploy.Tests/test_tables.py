@@ -11,9 +11,11 @@ from unittest import mock
 from consulgen_deploy.commands.status.catalog_status import keep_lasting
 from consulgen_deploy.consul.raft import Peer
 from consulgen_deploy.model.errors import DeployError
+from consulgen_deploy.model.identities import is_same_host
 from consulgen_deploy.phases.health import quorum
 from pool_script import consul_pool
 
+from test_host_functions import run_bash
 from test_pull import decide
 
 FRESH_INDEX = 100  # the Raft index of the test write
@@ -151,3 +153,17 @@ class Recheck(unittest.TestCase):
         for members, lasts, waits, reported in read_table("recheck"):
             with self.subTest(members=members, lasts=lasts):
                 self.assertEqual(recheck(int(members), int(lasts)), (int(waits), reported == "yes"))
+
+
+class SameHost(unittest.TestCase):
+    def compare(self, ask: Callable[[str, str], bool]) -> None:
+        for one, other, answer in read_table("same-host"):
+            with self.subTest(one=one, other=other):
+                self.assertEqual([ask(one, other), ask(other, one)], [answer == "same"] * 2)
+
+    def test_the_engine(self) -> None:
+        self.compare(is_same_host)
+
+    def test_install_sh(self) -> None:
+        script = "source ./record.sh; if is_same_host '{}' '{}'; then echo same; fi"
+        self.compare(lambda one, other: run_bash(script.format(one, other)) == "same\n")

@@ -14,7 +14,8 @@ internal sealed class CheckOptions : PlanningOptions
     [Value(
         0,
         MetaName = "INVENTORY",
-        HelpText = "Files, directories or patterns. Default: inventory.yml and 'inventories/*.yml'."
+        HelpText = "Files, directories or patterns. Default: inventory.yml, 'inventories/*.yml', and those that the "
+            + "bundles name."
     )]
     public IEnumerable<string> Inventories { get; set; } = [];
 
@@ -62,18 +63,20 @@ internal static class CheckCommand
         _ = Task.Run(BundleBuilder.LoadTemplates);
 
         var git = options.Base is { } revision ? new GitRevision(revision, options.Profile) : null;
-        var patterns = options.Inventories.Any() ? [.. options.Inventories] : ListDefaultPatterns(git);
+        var bundled = options.Inventories.Any() ? null : new BundledInventories(options.Output, git);
+        var patterns = bundled is null ? [.. options.Inventories] : ListDefaultPatterns(git, bundled);
         var gate = new Gate(options, git, context);
-        var result = gate.Run(patterns);
+        var results = gate.Run(patterns);
+        var result = new GateResult([.. results, .. bundled?.ListSkipped(results) ?? []]);
 
         GateFormats.Write(options.Format, result, context.UseColor(options.Color), context.Out);
         reports?.Write(result);
         return gate.ChooseExitCode(result);
     }
 
-    /// <summary>The usual places that have an inventory, before or after the change.</summary>
+    /// <summary>The usual places and those that bundles name, if they exist before or after the change.</summary>
     /// <exception cref="InputException">There is none.</exception>
-    private static List<string> ListDefaultPatterns(GitRevision? git)
+    private static List<string> ListDefaultPatterns(GitRevision? git, BundledInventories bundled)
     {
         var patterns = new List<string>();
         var file = DiskSpelling.Correct(InventoryInput.DefaultPath);
@@ -83,6 +86,7 @@ internal static class CheckCommand
         var matches = git?.Expand(UsualPattern) ?? PathPattern.Expand(UsualPattern);
         if (matches is not [UsualPattern])
             patterns.Add(UsualPattern);
+        patterns.AddRange(bundled.ListPaths().Except([file, .. matches]));
         if (patterns.Count > 0)
             return patterns;
         throw new InputException(

@@ -12,7 +12,7 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
 
     /// <param name="patterns">Paths, which can have <c>*</c> and <c>?</c>.</param>
     /// <exception cref="InputException">Git can't answer, or a file can't be read.</exception>
-    public GateResult Run(List<string> patterns)
+    public List<InventoryResult> Run(List<string> patterns)
     {
         var changes = git is null ? ReadWorkTree(patterns) : InventoryChange.FromGit(git, patterns, context);
         var current = changes.Where(c => c.New is not null).Select(c => new LoadedInventory(c.InventoryPath, c.New!));
@@ -25,7 +25,7 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
             results.Add(new InventoryResult(LocalPath.Join(options.Output, name), null) { Problem = problem });
         if (results.Count == 0)
             throw new InputException($"There is no inventory in {string.Join(", ", patterns)}.");
-        return new GateResult(results);
+        return results;
     }
 
     /// <summary>Compares one inventory with its generated files and, with <c>--base</c>, its old version.</summary>
@@ -63,6 +63,8 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
             return ExitCode.Usage;
         var findings = result.Inventories.SelectMany(inventory => inventory.CountedFindings);
         if (result.Verdict == Verdict.Blocked || findings.Any(finding => finding.Severity >= options.FailOn))
+            return ExitCode.GateFails;
+        if (result.Inventories.Any(inventory => inventory.Problem?.Severity >= options.FailOn))
             return ExitCode.GateFails;
         var plans = result.Inventories.Select(inventory => inventory.Plan).OfType<ChangePlan>();
         return PlanCommand.ChooseExitCode([.. plans], options);

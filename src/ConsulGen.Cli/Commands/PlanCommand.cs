@@ -116,6 +116,7 @@ internal static class PlanCommand
             ChangedPaths = changedPaths,
             DeployEmitter = new DeployEmitter(),
             Secrets = [.. committed?.ReadSecrets(pair) ?? []],
+            Unread = git is null ? [] : [.. StaleExports.Find(pair, git, options.Output)],
             Today = options.Today,
         };
         var plan = Planner.CreatePlan(pair.Old, pair.New, settings);
@@ -160,7 +161,7 @@ internal static class PlanCommand
         else if (options.Format == "json")
             JsonText.Write(output, PlanJson.Create(plan));
         else if (options.Format == "markdown")
-            new PlanMarkdownFormat(output).Write(plan);
+            PlanMarkdownFormat.Write(plan, output);
         else
             new PlanTextFormat(color, output).Write(plan);
     }

@@ -14,6 +14,9 @@ internal sealed class PrepareOptions : WorkspaceOptions
     [Option("same-cluster", HelpText = "Keep the secrets of an inventory that has moved, and has only new servers.")]
     public override bool SameCluster { get; set; }
 
+    [Option("no-secrets", HelpText = "Only export the hosts and build. This needs no access to the secrets.")]
+    public override bool NoSecrets { get; set; }
+
     [Option("allow-downgrade", HelpText = DowngradeHelp)]
     public override bool AllowDowngrade { get; set; }
 }

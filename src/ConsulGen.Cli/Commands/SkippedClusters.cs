@@ -78,7 +78,7 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
     /// <summary>
     /// Whether a name from a manifest is safe to show in messages. A stranger may have written the manifest.
     /// </summary>
-    private static bool IsPlainFileName(string name) =>
+    public static bool IsPlainFileName(string name) =>
         name.Length is > 0 and <= 200 && !name.StartsWith('.') && !name.Any(char.IsControl);
 
     /// <summary>Says how the cluster has left the job, and what to do.</summary>

@@ -29,6 +29,9 @@ internal abstract class WorkspaceOptions : CommandOptions
     /// <summary>Only <c>prepare</c> has this option.</summary>
     public virtual bool SameCluster { get; set; }
 
+    /// <summary>Whether the secrets stay as they are. Only <c>prepare</c> has this option.</summary>
+    public virtual bool NoSecrets { get; set; }
+
     /// <summary>Whether certificates are renewed before they expire, and not only afterwards.</summary>
     public virtual bool RenewsEarly => true;
 

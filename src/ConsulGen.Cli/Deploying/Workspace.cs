@@ -205,7 +205,7 @@ internal sealed class Workspace : IDisposable
 
     private void UpdateSecrets(bool mayCreate)
     {
-        if (Topology.RequiredSecrets.IsEmpty)
+        if (Topology.RequiredSecrets.IsEmpty || _options.NoSecrets)
             return;
         var request = Secrets.CreateRequest(_context) with
         {

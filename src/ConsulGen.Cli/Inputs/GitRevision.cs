@@ -81,6 +81,26 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
         return [.. files.Select(file => Path.GetFullPath(Path.Join(root, file)))];
     }
 
+    /// <summary>The text of a file in the commit. Null if it has no such file.</summary>
+    public string? ReadText(string path) =>
+        Find(path) is ([_, "blob", _], var bytes) ? Encoding.UTF8.GetString(bytes) : null;
+
+    /// <summary>The files at or below these paths that differ from the commit, including untracked ones.</summary>
+    /// <returns>Paths from the current directory, in ordinal order. It skips paths outside the repository.</returns>
+    public List<string> ListChangedOrNewFiles(IEnumerable<string> paths, string inventory)
+    {
+        var root = RootOf(inventory);
+        var inside = paths.Where(path => !path.Any(char.IsControl) && LinkPolicy.WorkTreeOf(path) == root).ToList();
+        if (inside.Count == 0)
+            return [];
+        string[] list = ["--literal-pathspecs", "ls-files", "-z", "--others", "--exclude-standard", "--"];
+        var relative = inside.Select(path => LocalPath.GetRelativePath(root, path));
+        var output = Git(inventory, "", [.. list, .. relative]).Output;
+        var untracked = output.Split('\0', StringSplitOptions.RemoveEmptyEntries).Select(file => Path.Join(root, file));
+        var files = inside.SelectMany(path => ListChangedFiles(path, inventory)).Concat(untracked);
+        return [.. files.Select(file => LocalPath.GetRelativePath(".", file)).Distinct().Order(StringComparer.Ordinal)];
+    }
+
     /// <summary>The lines that the commit and the earlier ones of its branch have removed from a file.</summary>
     /// <param name="since">In UTC. It also reads the commits of the day before, because clocks differ.</param>
     public IEnumerable<string> ListRemovedLines(string file, DateTime since, string inventory)
@@ -188,7 +208,7 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
     }
 
     /// <summary>The names in a directory. Empty if it isn't one.</summary>
-    private string[] List(string path) =>
+    public string[] List(string path) =>
         Find(path).Header is [var id, "tree", _]
             ? Git(path, "", "ls-tree", "-z", "--full-tree", "--name-only", id).Output.Split('\0')[..^1]
             : [];

@@ -53,6 +53,8 @@ internal static class KeyPage
                     + "the value."
             );
         yield return ("a change", Change(key));
+        if (key.Review is { } review)
+            yield return ("before a change", review);
         if (key.WithoutEffectSince is { } idle)
             yield return ("no effect since", $"{idle}");
         if (key.Deprecated is { } deprecated)

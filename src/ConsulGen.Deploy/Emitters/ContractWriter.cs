@@ -167,6 +167,7 @@ internal static class ContractWriter
         var identity = HostIdentity.FromHost(host);
         var server = agent is { IsServer: true } ? agent : null;
         var services = agent?.ListedServiceNames;
+        var advertises = agent is null ? null : AdvertisedAddress.SettingOf(agent)?.Text ?? "detected";
 
         // Servers don't list the members of other partitions or network segments.
         var isListed = agent is null || (Tenancy.PartitionOf(agent) is null && agent.Config["segment"] is null);
@@ -176,6 +177,7 @@ internal static class ContractWriter
             ("identity", identity.ToString()),
             ("role", identity.Role),
             ("address", host.Address),
+            ("advertises", advertises == host.Address ? null : advertises),
             ("machine", host.MachineId.ToString()),
             ("node", identity.Node),
             ("version", agent?.Version.ToString()),

@@ -55,9 +55,30 @@ is_other_host_installed() {
     [[ ${installed[node]-} ]] || return 1
     # Several load balancers of an inventory can share one machine and its files.
     if [[ $role == load_balancer && ${installed[role]} == load_balancer ]]; then return 1; fi
-    local recorded="${installed[datacenter]}/${installed[node]} ${installed[identity]-}"
-    [[ $recorded != "${conf[datacenter]}/$node ${conf[identity]}" ]]
+    [[ ${installed[datacenter]}/${installed[node]} == "${conf[datacenter]}/$node" ]] || return 0
+    ! is_same_host "${installed[identity]-}" "${conf[identity]}"
 }
+
+# Succeeds if two identities describe one host, although they can spell its address differently: see HostIdentity.cs.
+is_same_host() { # IDENTITY IDENTITY
+    [[ ${1% *} == "${2% *}" ]] || return 1
+    local word=${1##* } other_word=${2##* }
+    local address=${word%=*} other_address=${other_word%=*}
+    local advertised=${word#*=} other_advertised=${other_word#*=}
+    local are_both_known=
+    if [[ $advertised != '?' && $other_advertised != '?' ]]; then are_both_known=yes; fi
+    if [[ $are_both_known && $advertised != "$other_advertised" ]]; then
+        [[ $1 == 'client '* && $address == "$other_address" ]]
+    elif [[ $address == "$other_address" ]]; then
+        return 0
+    elif is_ip_address "$address"; then
+        ! is_ip_address "$other_address"
+    else
+        is_ip_address "$other_address" || [[ $are_both_known ]]
+    fi
+}
+
+is_ip_address() { [[ $1 == *:* || $1 =~ ^[0-9.]+$ ]]; }
 
 fail_for_other_host() {
     fail "$unit on this machine is another agent: ${installed[node]}. Remove it first: install.sh remove --force"

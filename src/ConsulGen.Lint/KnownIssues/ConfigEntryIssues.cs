@@ -71,11 +71,16 @@ internal static class ConfigEntryIssues
             "A server that starts often skips configuration entries and sidecars in its Raft log, and then has other "
                 + "data than the leader.",
             "agent/netutil/network.go and agent/consul/state/catalog.go; run with 1.22.7 and 2.1.0-dev",
-            affectsCluster: t => t.UsesMesh,
+            affectsCluster: AssignsVirtualIps,
             workaround: "Run the servers with systemd, and without script checks and watches. Or run `consulgen "
                 + "status` after each start of a server."
         ),
     ];
+
+    /// <summary>Entries that name no service get none: configEntryHasVirtualIP in agent/consul/state.</summary>
+    private static bool AssignsVirtualIps(Topology topology) =>
+        topology.AllConfigEntries.Any(entry => entry.Kind is not ("mesh" or "proxy-defaults"))
+        || topology.Definitions.Any(definitions => definitions.Services.Any(DefinitionKeys.IsInMesh));
 
     private static bool LosesPathPrefix(Topology topology) =>
         HasEntry(topology, "service-router", router => router.Items("routes").Any(RoutesPrefixWithoutRewrite))

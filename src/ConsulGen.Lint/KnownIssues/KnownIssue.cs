@@ -86,7 +86,7 @@ public sealed class KnownIssue(
 
     private bool IsFixedByPatchOf(ConsulVersion version) => FixedIn?.FirstAfter(version).IsSameLine(version) is true;
 
-    /// <summary>The next release that fixes this bug, and has no other one that affects the agent.</summary>
+    /// <summary>The nearest release that fixes this bug, or a later patch of it that avoids a new one.</summary>
     public string Fix(Agent agent, Datacenter datacenter, Topology topology)
     {
         if (FixedIn is null)
@@ -97,13 +97,13 @@ public sealed class KnownIssue(
         var upgrade = DescribeUpgrade(agent.Version, to);
         return Workaround is null ? upgrade : $"{upgrade} Workaround: {Workaround}";
 
-        // The release that fixes a bug which the agent would get with the upgrade.
+        // The patch that fixes a bug which the agent would get with the upgrade. A later line may be out of reach.
         ConsulVersion? FindFixOfNewBug()
         {
             var upgraded = agent with { Install = agent.Install with { Version = to } };
             foreach (var issue in In(to).Where(issue => !issue.IsIn(agent.Version)))
-                if (issue.FixedIn is { } fix && issue.Affects(upgraded, datacenter, topology))
-                    return fix.FirstAfter(to);
+                if (issue.IsFixedByPatchOf(to) && issue.Affects(upgraded, datacenter, topology))
+                    return issue.FixedIn!.FirstAfter(to);
             return null;
         }
     }

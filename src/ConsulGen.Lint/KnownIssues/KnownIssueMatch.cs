@@ -7,7 +7,7 @@ namespace ConsulGen.Lint;
 /// <summary>A known bug with the first agent that it affects, for one <c>consul.version</c> in the inventory.</summary>
 public sealed record KnownIssueMatch(KnownIssue Issue, SourceSpan Span, Agent Agent, Datacenter Datacenter)
 {
-    public string Message => $"Consul {Agent.Version} has a known bug. {Issue.Consequence}";
+    public string Message => $"Consul {Agent.Version} has a known bug: {Issue.Consequence}";
 
     /// <summary>The bugs that affect the topology. The most urgent ones of each version come first.</summary>
     public static List<KnownIssueMatch> Find(Topology topology)

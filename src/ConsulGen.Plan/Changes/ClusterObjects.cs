@@ -29,6 +29,9 @@ internal sealed record ClusterObject(string Type, string Scope, string Name, str
     /// <summary>The texts of the policies that give it its rights. If they stay, so do the rights.</summary>
     public IEnumerable<string> Rules { get; init; } = [];
 
+    /// <summary>Those of <see cref="Rules"/> that have namespaces, partitions or unknown resources.</summary>
+    public IEnumerable<string> UnmodeledRules { get; init; } = [];
+
     /// <summary>The definition of an entry, service, query or auth method, or the value of a key.</summary>
     public MapValue Body { get; init; } = MapValue.Empty;
 
@@ -192,6 +195,7 @@ internal sealed class ClusterObjects(TopologyChange change)
     private static IEnumerable<ClusterObject> List(AclObjects acl, TokenResolver resolver)
     {
         var rules = acl.Policies.ToDictionary(policy => policy.Name, policy => policy.Rules);
+        var unmodeled = acl.Policies.Where(HasUnmodeledRules).Select(policy => policy.Name).ToHashSet();
         var definitions = acl.Definitions;
         var declared = definitions.ApiTokens.Select(token => token.Name).ToHashSet();
         foreach (var token in acl.Tokens)
@@ -206,10 +210,11 @@ internal sealed class ClusterObjects(TopologyChange change)
         foreach (var policy in acl.Policies)
         {
             var owner = owners.GetValueOrDefault(policy.Name);
+            var body = Description(policy.Span.Exists ? policy.Purpose : "");
             yield return Create(Policy, new AclToken(policy.Name) { Policies = [policy.Name] }, owner) with
             {
                 IsDerived = !policy.Span.Exists,
-                Body = Description(policy.Span.Exists ? policy.Purpose : ""),
+                Body = unmodeled.Contains(policy.Name) ? body.With("rules", policy.Rules) : body,
                 WriteText = () => ObjectTexts.Describe(policy, owner).ToJsonString() + policy.Rules,
             };
         }
@@ -236,11 +241,21 @@ internal sealed class ClusterObjects(TopologyChange change)
                 Owner = owner,
                 App = token.App,
                 Rules = resolver.ListPolicies(token).Select(name => rules.GetValueOrDefault(name, name)),
+                UnmodeledRules = unmodeled.Count == 0
+                    ? []
+                    : resolver.ListPolicies(token).Where(unmodeled.Contains).Select(name => rules[name]),
                 ResolveRights = () => resolver.Resolve(token),
                 // The same words for every host, so that their tokens share one line.
                 ListRights = () => ListRights(token, resolver).Select(r => owner is null ? r : NameOwnNode(r, owner)),
             };
     }
+
+    private static bool HasUnmodeledRules(AclPolicy policy) =>
+        policy.Written.Any(rule => !AclRuleReader.Resources.Contains(rule.Resource));
+
+    /// <summary>Whether an object that stays or is new gets other rules whose effect the plan can't compute.</summary>
+    public static bool ChangesUnmodeledRules(ClusterObject? old, ClusterObject? next) =>
+        next is not null && !next.UnmodeledRules.ToHashSet().SetEquals(old?.UnmodeledRules ?? []);
 
     private static IEnumerable<string> ListRights(AclToken token, TokenResolver resolver)
     {

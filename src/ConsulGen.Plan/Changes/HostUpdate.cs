@@ -83,7 +83,7 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
     {
         // The engine knows a host by its datacenter and name.
         var keepsName = old.Datacenter == next.Datacenter && old.Name == next.Name;
-        if (!keepsName || HostIdentity.FromHost(old) != HostIdentity.FromHost(next))
+        if (!keepsName || !HostIdentity.FromHost(old).IsSameHost(HostIdentity.FromHost(next)))
             return HostUpdate.Replace;
         var update = files.IsEmpty ? HostUpdate.None : FromEffect(files.Max(file => file.Effect));
         foreach (var key in keys.Where(key => !withFiles || IsOutsideBundle(key)))

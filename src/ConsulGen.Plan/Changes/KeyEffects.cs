@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
@@ -184,7 +185,9 @@ public static class KeyEffects
             "acl.enabled" when before.Acl.IsOn != after.Acl.IsOn => $"turns ACLs {(after.Acl.IsOn ? "on" : "off")}",
             "acl.default_policy" or "acl_default_policy" =>
                 $"requests without a rule will be {(after.Acl.DeniesByDefault ? "denied" : "allowed")}",
-            "advertise_addr" or "bind_addr" => "the agent moves to the new address",
+            "advertise_addr" or "bind_addr" => HostIdentity.FromHost(before).MovesTo(HostIdentity.FromHost(after))
+                ? "the agent moves to the new address"
+                : "the agent must keep its address",
             "consul.version" => null,
             "datacenter" => "the agent starts again without its data",
             "server" => after.IsServer ? "becomes a server" : "becomes a client" + DescribeClosedPort(before, after),

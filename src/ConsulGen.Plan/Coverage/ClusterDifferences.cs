@@ -5,6 +5,9 @@ namespace ConsulGen.Plan;
 /// <summary>Lists the differences that belong to no host: objects in Consul, networks, and Prometheus.</summary>
 internal sealed class ClusterDifferences(TopologyChange change, ClusterObjects objects)
 {
+    /// <summary>The key of an ACL object whose rules change where the plan can't compute their effect.</summary>
+    public const string UnmodeledRulesKey = "unmodeled_rules";
+
     public IEnumerable<Difference> List() =>
         [.. ForObjects(), .. ForEntries(), .. ForNetworks(), .. ForTemplates(), .. ForPrometheus()];
 
@@ -14,7 +17,9 @@ internal sealed class ClusterDifferences(TopologyChange change, ClusterObjects o
     private IEnumerable<Difference> ForObjects() =>
         from pair in change.Old.Datacenters.IsEmpty ? [] : objects.Changes
         let item = (pair.New ?? pair.Old)!
-        from difference in Compare(item, pair.Old?.Body, pair.New?.Body)
+        from difference in ClusterObjects.ChangesUnmodeledRules(pair.Old, pair.New)
+            ? [Create(UnmodeledRulesKey, null, null)]
+            : Compare(item, pair.Old?.Body, pair.New?.Body)
         select difference with
         {
             Type = item.Type,

@@ -53,12 +53,14 @@ internal static class FileDifference
             var next = newFiles.GetValueOrDefault(path);
             if (!keys.Exists(key => CanChange(key, (next ?? old)!)))
                 continue;
-            var changed = Compare(old?.Content.Text ?? "", next?.Content.Text ?? "");
+            var isAligned = (next ?? old)!.Kind != FileKind.Custom && IsHcl(path);
+            var changed = Compare(old?.Content.Text ?? "", next?.Content.Text ?? "", isAligned);
             if (old is not null && next is not null && DescribeAccess(old) != DescribeAccess(next))
                 changed.AddRange([$"- {DescribeAccess(old)}", $"+ {DescribeAccess(next)}"]);
 
-            // All lines of a new host are new, so show only those that mention one of the keys.
-            if (oldFiles.Count == 0 && next!.Kind != FileKind.Custom)
+            // The other lines belong to other keys, or to a new host.
+            var hasOwnTemplate = oldFiles.Count > 0 && keys.Exists(key => key.KeyPath.Root == "templates");
+            if (!hasOwnTemplate && (next ?? old)!.Kind != FileKind.Custom)
                 changed.RemoveAll(line => !keys.Exists(key => Mentions(line, key)));
             if (changed.Count > 0)
                 lines.AddRange([$"@ {host.Name}:{path}", .. changed]);
@@ -92,8 +94,20 @@ internal static class FileDifference
         return [.. shown];
     }
 
-    private static bool Mentions(string line, Difference key) =>
-        line.Split(' ', '=', '"', ';').Contains(new KeyPath(key.Name).Name);
+    /// <summary>Whether the result of <see cref="Describe"/> has lines about this key.</summary>
+    public static bool Shows(ImmutableArray<string> lines, Difference key) =>
+        key.KeyPath.Root switch
+        {
+            "files" => lines.Any(line => line.EndsWith($":{key.Name["files.".Length..]}", StringComparison.Ordinal)),
+            "templates" => !lines.IsEmpty,
+            _ => lines.Any(line => Mentions(line, key)),
+        };
+
+    private static bool Mentions(string line, Difference key)
+    {
+        string[] names = key.KeyPath.Name == Nginx.FirstRule ? ["allow", "deny"] : [new KeyPath(key.Name).Name];
+        return !line.EndsWith('{') && line.Split(' ', '=', '"', ';').Intersect(names).Any();
+    }
 
     private static bool CanChange(Difference key, HostFile file) =>
         file.Kind == FileKind.Custom
@@ -118,7 +132,8 @@ internal static class FileDifference
     }
 
     /// <summary>The lines that differ, each after <c>-</c> or <c>+</c>. Empty lines don't count.</summary>
-    public static List<string> Compare(string oldText, string newText)
+    /// <param name="isAligned">Whether it is generated HCL, whose equals signs move with the longest key.</param>
+    public static List<string> Compare(string oldText, string newText, bool isAligned = false)
     {
         var old = oldText.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var next = newText.Split('\n', StringSplitOptions.RemoveEmptyEntries);
@@ -130,8 +145,8 @@ internal static class FileDifference
         if ((long)before.Length * after.Length > MaxComparisons)
             return Mark(before, after);
 
-        string[] left = [.. before.Select(WithoutAlignment)];
-        string[] right = [.. after.Select(WithoutAlignment)];
+        var left = isAligned ? [.. before.Select(WithoutAlignment)] : before;
+        var right = isAligned ? [.. after.Select(WithoutAlignment)] : after;
         var common = CountCommonLines(left, right);
         var lines = new List<string>();
         var i = 0;
@@ -175,9 +190,8 @@ internal static class FileDifference
         return count;
     }
 
-    /// <summary>
-    /// Collapses runs of spaces, because a longer key moves the equals signs of its neighbors in HCL.
-    /// </summary>
+    public static bool IsHcl(string path) => path.EndsWith(".hcl", StringComparison.Ordinal);
+
     private static string WithoutAlignment(string line) =>
         string.Join(' ', line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 

@@ -1,5 +1,7 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -8,8 +10,17 @@ namespace ConsulGen.Plan;
 /// <summary>Lists the differences of hosts. It leaves out the values that ConsulGen derives from others.</summary>
 internal sealed class HostDifferences(TopologyChange change)
 {
+    /// <summary>The key of a difference in an agent's address, if only its host knows the old or the new one.</summary>
+    public const string UnknownAddressKey = "unknown_address";
+
+    /// <summary>The key of a new path for a CA, certificate or key that no deployment installs.</summary>
+    public const string ExternalTlsFileKey = "external_tls_file";
+
     /// <summary>The keys of an agent that are compared as apps, service instances and checks instead.</summary>
     private static readonly string[] PairedKeys = ["apps", "check", "checks", "service", "services"];
+
+    /// <summary>The lines of the new inventory that apply to an agent that has had this role before.</summary>
+    private readonly Dictionary<Role, HashSet<SourceSpan>> _linesOfRole = [];
 
     private IEnumerable<Host> KeptHosts =>
         change.Old.Hosts.Where(host => change.Pairs.Hosts.FindSuccessor(host) is not null);
@@ -29,14 +40,56 @@ internal sealed class HostDifferences(TopologyChange change)
         return [.. agents, .. balancers, .. added.SelectMany(ForAddedHost), .. removed.SelectMany(ForRemovedHost)];
     }
 
-    private static IEnumerable<Difference> ForKeptHost(Host old, Host next, ImmutableArray<KeyChange> keys)
+    private IEnumerable<Difference> ForKeptHost(Host old, Host next, ImmutableArray<KeyChange> keys)
     {
         if (keys.IsEmpty)
             return [];
         var settings = keys
             .Where(key => !key.KeepsValue && !PairedKeys.Contains(key.KeyPath.Root))
+            .Where(key => old.Role == next.Role || !FollowsRole(key, next.Role))
             .SelectMany(key => ForSetting(key.Path, key.Old, key.New, old, next));
+        if (old is Agent oldAgent && next is Agent agent)
+            settings = settings.Concat(keys.Select(key => ForHostFact(key, oldAgent, agent)).OfType<Difference>());
         return settings.Concat(ForNodeChecks(old, next)).Select(found => found with { OldHost = old, NewHost = next });
+    }
+
+    /// <summary>
+    /// Whether a host with another role only takes a line that the hosts of that role have already, or leaves one that
+    /// other hosts keep. An added or a removed host would do the same.
+    /// </summary>
+    private bool FollowsRole(KeyChange key, Role role)
+    {
+        if (key.New is null)
+            return key.Old is not null && KeptLines.Contains(key.Old.Span);
+        var staying = change.Pairs.Agents.Where(agent => agent.Old!.Role == role && agent.Agent.Role == role);
+        var lines = HostLines.List(staying.Select(agent => agent.Agent)).Select(origin => origin.Span);
+        return _linesOfRole.GetOrAdd(role, _ => [.. lines]).Contains(key.New.Span);
+    }
+
+    /// <summary>Returns the difference if only the host knows what the key's change means, written or not.</summary>
+    private Difference? ForHostFact(KeyChange key, Agent old, Agent next)
+    {
+        if (key.KeepsValue)
+            return null;
+        if (key.Path is "address" or "advertise_addr" or "bind_addr" && HasUnknownAddress(old, next))
+            return new Difference(UnknownAddressKey, key.Path, key.Old, key.New);
+        var isTlsFile = key.KeyPath.Name is "ca_file" or "ca_path" or "cert_file" or "key_file"
+            && KeyEffects.IsTls(key.Path);
+        if (isTlsFile && old.Tls.IsOn && key.New is ScalarValue path && !IsInstalled(path.Text))
+            return new Difference(ExternalTlsFileKey, key.Path, key.Old, key.New);
+        return null;
+
+        bool IsInstalled(string path) => change.New.RequiredSecrets.For(next).Any(copy => copy.Path == path);
+    }
+
+    /// <summary>Whether the agent counts as the same, although a template or a name can give another address.</summary>
+    private static bool HasUnknownAddress(Agent old, Agent next)
+    {
+        var before = HostIdentity.FromHost(old);
+        var after = HostIdentity.FromHost(next);
+        return old.AdvertisedAddress != next.AdvertisedAddress
+            && (before.Advertised is null || after.Advertised is null)
+            && before.IsSameHost(after);
     }
 
     /// <summary>The host itself, and those of its lines that it neither inherits nor shares with its group.</summary>

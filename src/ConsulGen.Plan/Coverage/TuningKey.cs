@@ -14,6 +14,8 @@ internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
     /// <summary>The default of a limit that someone can have raised for a reason. Null for other keys.</summary>
     public double? Default { get; private init; }
 
+    private bool IsDuration { get; init; }
+
     public static IReadOnlyDictionary<string, TuningKey> All { get; } =
         ReadAgentKeys().Concat(ReadOtherKeys()).ToDictionary(row => row.Key);
 
@@ -55,6 +57,17 @@ internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
         return $"`{difference.KeyPath.Name}` falls from {difference.Old} to {target}.";
     }
 
+    /// <summary>Such as "from 1 to 600", with durations in seconds. Null if all values are harmless.</summary>
+    public string? DescribeRange()
+    {
+        if (Range is not var (min, max))
+            return null;
+        var unit = IsDuration ? "s" : "";
+        return double.IsFinite(max)
+            ? FormattableString.Invariant($"from {min}{unit} to {max}{unit}")
+            : FormattableString.Invariant($"of at least {min}{unit}");
+    }
+
     private static double? ReadNumber(Value? value) => value is ScalarValue scalar ? ParseNumber(scalar.Text) : null;
 
     /// <summary>A check can belong to an agent or to a service.</summary>
@@ -66,7 +79,7 @@ internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
             ["service", var below] => [$"services.{below}"],
             _ => new[] { $"agent.{key.Path}" },
         }
-        select Parse(path, key.HarmlessRange!);
+        select Parse(path, key.HarmlessRange!) with { IsDuration = key.Type.Contains("duration") };
 
     private static IEnumerable<TuningKey> ReadOtherKeys()
     {

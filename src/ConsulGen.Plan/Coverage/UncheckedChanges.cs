@@ -12,6 +12,12 @@ public sealed record UncheckedChange(string Subject, string Reason, SourceSpan S
 {
     /// <summary>The lines that change, as <see cref="FileDifference"/> writes them. Can be empty.</summary>
     public ImmutableArray<string> Lines { get; init; } = [];
+
+    /// <summary>What a reviewer must do, as a sentence without its period. Null to review the subject.</summary>
+    public string? Task { get; init; }
+
+    /// <summary>The differences that its <see cref="Lines"/> show, so that the list of changes needn't.</summary>
+    internal ImmutableArray<Difference> Shown { get; init; } = [];
 }
 
 /// <summary>Finds all differences between two valid inventories that no rule judges.</summary>
@@ -29,9 +35,18 @@ internal sealed class UncheckedChanges(
 
     private const string CannotJudge = "The plan can't judge all that this change can do.";
 
+    private static readonly string[] RootsWithLines =
+        ["environment", "files", "nginx", "supervisor", "systemd", "templates"];
+
     private static readonly ILookup<string, RiskRule> Judges = RiskCatalog
         .Rules.SelectMany(rule => rule.JudgedKeys, (rule, key) => (Key: key, Rule: rule))
         .ToLookup(judge => judge.Key, judge => judge.Rule);
+
+    private HashSet<Host> AddedHosts =>
+        field ??= new(
+            change.Hosts.Where(host => host.Update == HostUpdate.Add).Select(host => host.Host),
+            ReferenceEqualityComparer.Instance
+        );
 
     /// <param name="risks">Those that aren't accepted. What they or the warnings report isn't repeated.</param>
     public ImmutableArray<UncheckedChange> Find(ImmutableArray<Risk> risks, ImmutableArray<Finding> warnings)
@@ -76,14 +91,32 @@ internal sealed class UncheckedChanges(
             var keys = hosts.First();
             var paths = HostNames.Short(keys.Select(key => key.Name).Distinct());
             var names = PlanText.Describe(hosts.Select(host => host.First().Host!), change);
-            var hasFiles = old?.HasErrors is not true;
-            var staying = hosts.Where(host => host.First().NewHost is not null).Select(host => host.ToList());
+            var shown = hosts.Select(host => host.Where(NeedsLines).ToList()).Where(own => own.Count > 0).ToList();
+            var lines = old?.HasErrors is true ? [] : FileDifference.Describe(shown, change, text);
+            var byName = shown.SelectMany(own => own).GroupBy(key => key.Name);
             yield return new UncheckedChange(text.Format($"{paths} on {names}"), keys.Key.Reason, keys.First().Span)
             {
-                Lines = hasFiles ? FileDifference.Describe([.. staying], change, text) : [],
+                Lines = lines,
+                Shown = [.. byName.Where(same => FileDifference.Shows(lines, same.First())).SelectMany(same => same)],
+                Task = keys.Any(RemovesNomad) ? text.Format($"Drain Nomad on {names} before {NameLoss(keys)}") : null,
             };
         }
+
+        static bool RemovesNomad(Difference difference) =>
+            difference is { Key: "apps", New: null, OldHost: Agent agent }
+            && agent.Apps.Any(app => app.Preset.RunsJobs && difference.Name == $"apps.{app.Name}");
+
+        static string NameLoss(IEnumerable<Difference> keys) =>
+            keys.First().NewHost is null ? "its agent is removed" : "it is removed";
     }
+
+    /// <summary>
+    /// Whether the lines of a host's files say more than the values of a difference, as for an override. The list of
+    /// changes has the values of all other keys, but none for a new host.
+    /// </summary>
+    private bool NeedsLines(Difference difference) =>
+        difference.NewHost is { } host
+        && (RootsWithLines.Contains(difference.KeyPath.Root) || AddedHosts.Contains(host));
 
     private IEnumerable<UncheckedChange> ForCluster(IEnumerable<Difference> differences)
     {
@@ -107,12 +140,24 @@ internal sealed class UncheckedChanges(
         {
             _ when TuningKey.Find(difference.Key)?.DescribeLowering(difference) is { } lowering =>
                 $"{lowering} Only the programs know whether that is enough.",
+            [HostDifferences.UnknownAddressKey] when !IsInstalledByEngine(difference.Host!) =>
+                "Only the host knows which address a template or a name gives. Check that each agent keeps its own.",
+            [HostDifferences.UnknownAddressKey] =>
+                "Only the host knows which address a template or a name gives. If an agent would get another one, the "
+                    + "deployment stops at that host, and restores it.",
+            [HostDifferences.ExternalTlsFileKey] =>
+                "Only the hosts know these files. Check that they exist there, and that the CA stays the same. To "
+                    + "replace the CA, use `consulgen transition ca`.",
+            [ClusterDifferences.UnmodeledRulesKey] =>
+                "ConsulGen can't compute the rights from rules in namespaces or partitions, or for unknown resources.",
             ["acl", "auth_methods", ..] => "ConsulGen can't tell what this means for those who log in with it.",
             ["acl" or "federation" or "prepared_queries", ..] => "The inventory may not show all that depends on it.",
-            ["agent", "primary_gateways" or "retry_join" or "retry_join_wan" or "start_join" or "start_join_wan"] =>
-                "It names something outside the inventory. A mistake shows only when an agent starts again.",
+            ["ansible_name"] or ["ssh", ..] =>
+                "It decides which machine a deployment changes. Try it with `consulgen apply --check`.",
             ["apps", "name"] =>
                 "With its new name, the app gets another directory and another token. Its unit must use those.",
+            ["apps", "user"] => "Check that the app runs as this user, because only that user can read its token.",
+            ["backup", "after"] or ["consul", "commands"] => "ConsulGen can't tell what this command does as root.",
             ["backup", "textfile_dir"] => "Only the host shows whether the node exporter reads this directory.",
             ["certificates"] => "The inventory doesn't show whether all hosts and callers trust the other CA.",
             ["apps"] or ["clients"] => "The inventory doesn't show which jobs or data must move away first.",
@@ -137,13 +182,35 @@ internal sealed class UncheckedChanges(
             ["secrets", VipPassword.Name] => "The inventory doesn't show whether each load balancer has this file.",
             ["services", "port"] when difference.Relation == Relation.Addition =>
                 "This new instance gets requests for the running ones, which have another port.",
-            ["services" or "agent", "check", ..] => "Only the application knows whether this check passes.",
             [ServiceDifferences.OtherGroupKey] =>
                 "It has run only in another group. Check that these hosts have the application and its scripts.",
             ["services", "tags"] => "A proxy takes its routes from these tags, and ConsulGen doesn't read them.",
             ["templates", ..] => "ConsulGen can't tell what your own template does.",
-            _ => CannotJudge,
+            _ => ExplainAgentKey(difference) ?? CannotJudge,
         };
+
+    private bool IsInstalledByEngine(Host host) => host.IsDeployed && !change.New.Deploy.HasExternalHosts;
+
+    /// <summary>Says what to check for a key of Consul's agent, service or check. Null for other keys.</summary>
+    private string? ExplainAgentKey(Difference difference)
+    {
+        var path = difference.KeyPath.Names switch
+        {
+            ["agent", .. var names] => string.Join('.', names),
+            ["services", "check", ..] => "check",
+            ["services", .. var names] => string.Join('.', ["service", .. names]),
+            _ => "",
+        };
+        var keys = new KeyPath(path).ListWithParents().Select(AgentKeys.Instance.Find).OfType<AgentKey>().ToList();
+        if (keys.Count == 0)
+            return null;
+        if (difference.New is { } value && TuningKey.Find(difference.Key)?.DescribeRange() is { } range)
+            return text.Format($"Values {range} are known to be harmless, but `{keys[0].Name}` is {value}.");
+        if (keys.Select(key => key.Review).FirstOrDefault(review => review is not null) is { } review)
+            return review;
+        // A risk judges this key, but by comparing a host with its old version.
+        return difference.IsOnAddedHost(change) ? "No running host has this setting, so check that it fits." : null;
+    }
 
     private string ExplainKey(Difference difference)
     {

@@ -71,12 +71,13 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
 
     private static List<string> ListLines(UnexplainedFile file)
     {
-        var isPrivate = file.Host?.CustomFiles.Any(own => own.IsPrivate && own.Path == file.Path) is true;
+        var own = file.Host?.CustomFiles.FirstOrDefault(custom => custom.Path == file.Path);
 
         // Hide the lines of a removed file, because nothing says whether it was private.
         if (file.New == "")
             return ["- (the whole file)"];
-        return isPrivate ? [] : FileDifference.Compare(file.Old, file.New);
+        var isAligned = own is null && FileDifference.IsHcl(file.Path);
+        return own is { IsPrivate: true } ? [] : FileDifference.Compare(file.Old, file.New, isAligned);
     }
 
     private IEnumerable<UncheckedChange> ForSecrets(SecretsChange secrets)

@@ -167,8 +167,12 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         var clients = changes.ToLookup(a =>
             a is { Update: HostUpdate.Replace, Old.IsServer: true } ? HostUpdate.Add : a.Update
         );
+        // New hosts come first, so that they can answer meanwhile. But some need what a replaced agent still has.
+        var taken = clients[HostUpdate.Replace].SelectMany(client => ListClaims(client.Old!)).ToHashSet();
+        var waits = clients[HostUpdate.Add].ToLookup(client => taken.Overlaps(ListClaims(client.Agent)));
+        Add(StageAction.Add, waits[false]);
         Add(StageAction.Replace, clients[HostUpdate.Replace]);
-        Add(StageAction.Add, clients[HostUpdate.Add]);
+        Add(StageAction.Add, waits[true]);
         var deployed = clients[HostUpdate.Restart].Select(a => a.Agent).Where(agent => agent.IsDeployed);
         foreach (var restarting in deployed.GroupBy(agent => agent.Datacenter))
         {
@@ -177,6 +181,9 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
             Add(new Stage(StageAction.Restart, [.. batches.SelectMany(b => b)]) { Batches = batches.Count });
         }
     }
+
+    private static string[] ListClaims(Agent agent) =>
+        [$"{agent.Datacenter} address {agent.Address}", $"{agent.Datacenter} node {agent.NodeName}"];
 
     private void AddBalancers(StageAction action, HostUpdate update)
     {

@@ -68,10 +68,25 @@ internal sealed partial class HostPairs
     {
         if (string.IsNullOrEmpty(old) || next is null || old == next)
             return value;
-        var word = $"(?<![A-Za-z0-9]){Regex.Escape(old)}(?![A-Za-z0-9])";
-        return value.ReplaceStrings(text =>
-            text.Contains(old, StringComparison.Ordinal) ? Regex.Replace(text, word, _ => next) : text
-        );
+        return value.ReplaceStrings(text => ReplaceWord(text, old, next));
+    }
+
+    /// <summary>It uses no regular expression, because each of thousands of hosts would need its own.</summary>
+    private static string ReplaceWord(string text, string old, string next)
+    {
+        for (var at = Find(0); at >= 0;)
+        {
+            var isWord = !IsInWord(at - 1) && !IsInWord(at + old.Length);
+            if (isWord)
+                text = text[..at] + next + text[(at + old.Length)..];
+            at = Find(at + (isWord ? next.Length : 1));
+        }
+
+        return text;
+
+        int Find(int start) => text.IndexOf(old, start, StringComparison.Ordinal);
+
+        bool IsInWord(int index) => index >= 0 && index < text.Length && char.IsAsciiLetterOrDigit(text[index]);
     }
 
     /// <summary>

@@ -34,7 +34,8 @@ public sealed record Change(
 }
 
 /// <summary>Describes what a reviewer must judge. More hosts don't make it longer.</summary>
-internal sealed class ChangeList(TopologyChange change, ValueText text)
+/// <param name="shown">The keys of hosts whose lines the plan shows under "Not checked".</param>
+internal sealed class ChangeList(TopologyChange change, ValueText text, HashSet<(string Host, string Key)> shown)
 {
     /// <summary>In characters. A longer value is truncated.</summary>
     private const int MaxValue = 100;
@@ -50,10 +51,12 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         TopologyChange change,
         ClusterObjects objects,
         ValueText text,
-        IReadOnlySet<string>? selected
+        IReadOnlySet<string>? selected,
+        ImmutableArray<UncheckedChange> notChecked
     )
     {
-        var list = new ChangeList(change, text);
+        var shown = notChecked.SelectMany(part => part.Shown, (_, key) => (key.Host!.BundlePath, key.Name));
+        var list = new ChangeList(change, text, [.. shown]);
         if (selected is null)
             return
             [
@@ -164,15 +167,36 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     /// <summary>One row, or one for each group of hosts if the values differ.</summary>
     private IEnumerable<(string, string)> DescribeKey(List<HostChange> hosts, string path, int index)
     {
+        if (hosts.TrueForAll(host => shown.Contains((host.Host.BundlePath, path))))
+            return [(path, "see \"Not checked\"")];
         var variants = hosts
             .GroupBy(h => Describe(h.Keys[index]), h => h.Host)
             .OrderByDescending(v => v.Count())
             .ToList();
         if (variants is [var only])
             return [(path, only.Key)];
+        var asWritten = hosts.Select(host => Describe(UsePlaceholders(host.Keys[index], host))).Distinct();
+        if (asWritten.Take(2).ToList() is [var common])
+            return [(path, common)];
         var rows = variants.Take(MaxVariants).Select(v => ($"{path} of {PlanText.Describe(v, change)}", v.Key));
         var others = variants.Skip(MaxVariants).Sum(v => v.Count());
         return others == 0 ? rows : rows.Append(($"{path} of {Quantity.Format(others, "more host")}", "other values"));
+    }
+
+    /// <summary>Puts the inventory's placeholders in place of a host's own address and name, if these stay.</summary>
+    private static KeyChange UsePlaceholders(KeyChange key, HostChange host)
+    {
+        if (host.Old?.Address != host.Host.Address || host.Old.Name != host.Host.Name)
+            return key;
+        return key with { Old = Replace(key.Old), New = Replace(key.New) };
+
+        Value? Replace(Value? value)
+        {
+            if (value is null)
+                return null;
+            var withAddress = HostPairs.ReplaceWord(value, host.Host.Address, "${address}");
+            return HostPairs.ReplaceWord(withAddress, host.Host.Name, "${node_name}");
+        }
     }
 
     /// <summary>A proxy's listeners with the same change share a row.</summary>
@@ -267,7 +291,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         var gained = ClusterObjects.ListExtraRights(item, old).ToList();
         var lost = ClusterObjects.ListExtraRights(old, item).ToList();
         if (item.ResolveRights is not null && gained.SequenceEqual(lost))
-            return "the same effective rights";
+            return ClusterObjects.ChangesUnmodeledRules(old, item) ? "other rules" : "the same effective rights";
         // A deployment doesn't change a token that the cluster had before its takeover.
         var mayBeImported = change.New.IsImported && item.Type == ClusterObjects.Token && item.Name != "anonymous";
         return JoinLists(
@@ -316,6 +340,8 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     {
         if (key.KeyPath.Names is ["apps", var app] && (key.Old is null || key.New is null))
             return $"{(key.Old is null ? "new" : "removed")} app {text.Format(app)}";
+        if (key.KeyPath.Root == "services" && (key.Old ?? key.New) is MapValue service && IsWholeService(key))
+            return $"{(key.Old is null ? "new" : "removed")} service {DescribeService(service, key.New is not null)}";
         if (key.IsRename && Short(key.Old) == Short(key.New))
             return Short(key.New);
         if (key is { Old: SecretValue secret, New: SecretValue next } && secret.Name == next.Name)
@@ -345,6 +371,19 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
             var changesPort = key.Ports.Old != key.Ports.New && (key.Old ?? key.New) is ScalarValue;
             return value is null && port.IsOpen && changesPort ? $"{port.Number} (default)" : Format(value);
         }
+    }
+
+    private static bool IsWholeService(KeyChange key) =>
+        (key.Old is null || key.New is null) && key.Path == $"services.{((MapValue)(key.Old ?? key.New)!).Text("id")}";
+
+    /// <summary>Its name, port and tags come first, so that no truncation hides them.</summary>
+    private string DescribeService(MapValue service, bool withOtherKeys)
+    {
+        string[] firstKeys = ["port", "tags"];
+        var first = firstKeys.Where(key => service[key] is not null).Select(key => $"{key} {Short(service[key])}");
+        var others = service.Without("id", "name", "port", "tags");
+        string[] rest = withOtherKeys && !others.IsEmpty ? [Short(others)] : [];
+        return string.Join(", ", [Short(service["name"]), .. first, .. rest]);
     }
 
     /// <summary>Shortens two long texts at the start, so that their difference survives the truncation.</summary>

@@ -27,20 +27,20 @@ public static class PlanText
     public static string Describe<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 
-    /// <summary>The first line: the verdict with its worst cause, or else with what deploys the change.</summary>
+    /// <summary>The first line: the verdict with its worst cause, or else with what the change costs.</summary>
     public static string Sentence(ChangePlan plan)
     {
-        var heading = plan.Decision.Heading;
-        if (plan is { Verdict: Verdict.NoChange, Base: not null })
+        var decision = plan.Decision;
+        if (decision.Verdict == Verdict.NoChange && plan.Base is not null)
             return $"No change since {plan.Base}.";
-        if (!IsRoutine(plan) || plan.Deployment is null)
-            return heading;
+        if (decision.Verdict is not (Verdict.Safe or Verdict.ManualTasks) || plan.Deployment is null)
+            return decision.Heading;
+        var heading = $"{decision.Label}: {PlanCost.Describe(plan)}.";
         if (plan.HasManualTasks)
             return $"{heading} {DescribeFirstTask(plan)}";
-        if (NeedsOwnTools(plan))
-            return $"{heading} Your tools install the hosts, and `consulgen apply` does the rest.";
-        var task = plan.Change.Old.Datacenters.IsEmpty ? "starts a new cluster" : "deploys this change";
-        return $"{heading} `consulgen apply` {task}.";
+        return NeedsOwnTools(plan)
+            ? $"{heading} Your tools install the hosts, and `consulgen apply` does the rest."
+            : heading;
     }
 
     private static string DescribeFirstTask(ChangePlan plan)

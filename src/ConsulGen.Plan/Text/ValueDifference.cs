@@ -13,9 +13,9 @@ internal static class ValueDifference
     /// <summary>Lines that start with <c>-</c> or <c>+</c>, without secrets. Empty for short values.</summary>
     public static List<string> Describe(Value? old, Value? next, ValueText text)
     {
-        if (old is null || next is null || !(IsLong(old, text) || IsLong(next, text)))
+        if (next is null || !(IsLong(next, text) || (old is not null && IsLong(old, text))))
             return [];
-        var before = string.Join('\n', ListLines("", old, text));
+        var before = old is null ? "" : string.Join('\n', ListLines("", old, text));
         var after = string.Join('\n', ListLines("", next, text));
         if (before == after && !ValueComparison.AreEqual(old, next))
             return ["only a hidden value or white space changes"];

@@ -124,7 +124,7 @@ class Runs:
             )
         )
         run.stores["dc1"] = mock.Mock(save=self.parts.update)
-        run.state.merge(self.parts, set())
+        run.state.merge(self.parts, set(), {})
         run.note_state_as_saved()
 
 

@@ -225,8 +225,9 @@ class Call:
             stats["raft"].update(last_snapshot_index="0", last_snapshot_term="0")
             voters = [address for address, peer in agent.data.peers.items() if peer.is_voter]
             stats["raft"]["latest_configuration"] = " ".join(f"{{Suffrage:Voter ID:1 Address:{one}}}" for one in voters)
+        member = {"Member": {"Addr": agent.host.address}}
         identity = {"NodeID": agent.data.node_id, "Datacenter": agent.host.datacenter}
-        return {"Config": identity, "DebugConfig": config, "Stats": stats, "Meta": agent.loaded.meta}
+        return {"Config": identity, "DebugConfig": config, "Stats": stats, "Meta": agent.loaded.meta, **member}
 
     def list_members(self) -> list[dict[str, Any]]:
         is_wan = "wan" in self.query

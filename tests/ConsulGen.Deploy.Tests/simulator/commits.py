@@ -78,6 +78,8 @@ class Variant:
     has_slow_check: bool = False
     sets_autopilot: bool = False
     unmanaged: str = ""  # a client
+    optional: str = ""  # a client
+    bind_template: str = ""
     breaks_check: bool = False
     breaks_agent: bool = False
     breaks_dns: bool = False  # No gate of the engine notices it, but the planner blocks it.
@@ -163,6 +165,9 @@ RENAMED_CLIENT = replace(BASE, clients=("web1", "web2", "app3"))  # after ONE_MO
 SECOND_SERVICE = replace(BASE, has_second_service=True)
 UNMANAGED_CLIENT = replace(BASE, unmanaged="web2")
 EXTERNAL_SERVICE = replace(BASE, has_external_service=True)
+ONE_CLIENT = replace(BASE, clients=("web1",))
+OPTIONAL_SUCCESSOR = replace(BASE, clients=("web2",), optional="web2")
+TEMPLATE = replace(BASE, bind_template="{{ GetPrivateIP }}")
 ALL_VARIANTS = [
     *VARIANTS,
     *dict.fromkeys([*FEDERATED, *FEDERATED_VARIANTS]),
@@ -172,6 +177,9 @@ ALL_VARIANTS = [
     SECOND_SERVICE,
     UNMANAGED_CLIENT,
     EXTERNAL_SERVICE,
+    ONE_CLIENT,
+    OPTIONAL_SUCCESSOR,
+    TEMPLATE,
 ]
 
 
@@ -191,6 +199,8 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
     clients = {name: host for name, host in describe_hosts(variant.clients, 1).items() if host["address"] not in taken}
     if variant.unmanaged:
         clients[variant.unmanaged]["managed"] = False
+    if variant.optional:
+        clients[variant.optional]["optional"] = True
     dc1: dict[str, Any] = {"servers": {"hosts": servers}, "clients": {"services": services, "hosts": clients}}
     if variant.has_external_service:
         dc1["external_services"] = pool_commits.EXTERNAL_SERVICES
@@ -204,6 +214,8 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
         "disable_coordinates": variant.restarts,
         "reconnect_timeout": "99h" if variant.breaks_agent else "72h",
     }
+    if variant.bind_template:
+        agent["bind_addr"] = variant.bind_template
     if variant.breaks_dns:
         agent["domain"] = "corp"
     if variant.sets_autopilot:

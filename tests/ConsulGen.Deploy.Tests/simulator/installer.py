@@ -6,6 +6,7 @@ import json
 from dataclasses import dataclass, field
 
 from consulgen_deploy.hosts.machines import CommandResult
+from consulgen_deploy.model.identities import is_same_host
 from consulgen_deploy.model.secrets import derive_accessor
 from consulgen_deploy.model.state import abbreviate_accessor
 
@@ -329,4 +330,5 @@ class SimulatedMachine(Machine):
 def is_other_host(installed: Installation, conf: dict[str, list[str]]) -> bool:
     if installed.get("role") == conf["role"][0] == "load_balancer":
         return False
-    return any(installed.conf[name] != conf[name] for name in ("datacenter", "node", "identity"))
+    has_other_name = any(installed.conf[name] != conf[name] for name in ("datacenter", "node"))
+    return has_other_name or not is_same_host(installed.get("identity"), conf["identity"][0])

@@ -131,7 +131,8 @@ def compare_voters(world: World, bundle: Bundle, names: list[str], ignored: set[
         leader = world.datacenters[name].find_leader()
         if leader:
             voters = {address for address, peer in leader.data.peers.items() if peer.is_voter}
-            wrong = voters ^ {host.raft for host in bundle.contract.servers_in(name) if host.votes}
+            servers = [host for host in bundle.contract.servers_in(name) if host.votes]
+            wrong = voters ^ {host.raft or f"{host.address}:8300" for host in servers}
             if set(map(find_ip, wrong)) - {machine.address for machine in ignored}:
                 yield f"{name} has the voters {sorted(voters)}"
 

@@ -78,6 +78,12 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void a_spring_application_has_its_settings_and_loses_no_call(string version) =>
         Run("spring", version, inventoryName: "spring");
 
+    [ConditionalTheory(Needs.Lab, "dig", "jq")]
+    [ConsulSince("1.21.4", "renames")]
+    [ConsulSince("1.21.4", "spellings")]
+    public void hosts_get_other_names_and_addresses_without_harm(string version, string scenario) =>
+        Run(scenario, version, inventoryName: "identities");
+
     [ConditionalTheory(Needs.Lab, "jq", "haproxy")]
     [ConsulSince("1.21.4")]
     public void a_caller_registers_and_deregisters_through_a_load_balancer(string version)

@@ -60,7 +60,7 @@ public sealed class MarkdownReaderTests
         if (pages.Count == 0 || Planner.CreatePlan(old, next) is not { } plan)
             return pages;
         using var written = new StringWriter(CultureInfo.InvariantCulture);
-        new PlanMarkdownFormat(written).Write(plan);
+        PlanMarkdownFormat.Write(plan, written);
         pages["plan"] = written.ToString();
         return pages;
     }

@@ -27,10 +27,10 @@ internal static class LawEdits
         if (harmsOnlyDuringDeployment || restartsAgentOfApp)
             harmful.Add(ReplaceClients);
 
-        // Only its name shows that a host gets another role or datacenter.
-        var oldPlaces = change.Old.Agents.ToLookup(agent => agent.Name, agent => (agent.Datacenter, agent.Role));
+        // Only its name shows that a host gets another role or datacenter, or a DNS name as its address.
+        var oldPlaces = change.Old.Agents.ToLookup(agent => agent.Name, DescribePlace);
         var keptNames = change.New.Agents.Where(agent => oldPlaces.Contains(agent.Name));
-        if (keptNames.Any(agent => !oldPlaces[agent.Name].Contains((agent.Datacenter, agent.Role))))
+        if (keptNames.Any(agent => !oldPlaces[agent.Name].Contains(DescribePlace(agent))))
             harmful.AddRange(RenameClients, ReplaceClients);
 
         // Consul writes a bootstrap entry once, and never updates or deletes it.
@@ -38,6 +38,16 @@ internal static class LawEdits
         if (!JsonNode.DeepEquals(oldEntries, InventoryJson.Parse(next)["config_entries"]))
             harmful.Add(BootstrapEntries);
         return harmful;
+
+        static string DescribePlace(Agent agent) => $"{agent.Datacenter} {agent.Role} {Address.IsIP(agent.Address)}";
+    }
+
+    /// <summary>Takes away what the inventory says about its users, which must not make a verdict stricter.</summary>
+    public static void RemoveUses(JsonObject inventory)
+    {
+        foreach (var level in ListLevels(inventory))
+            foreach (var user in level.ListChildren("apps").Append(level))
+                user.Remove("uses");
     }
 
     private static void AddAdminToken(JsonObject inventory)

@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>
-/// Three laws of the verdict, over the cases of <c>plan</c>, the examples of all risks, and <c>verdicts.txt</c>. It
+/// Four laws of the verdict, over the cases of <c>plan</c>, the examples of all risks, and <c>verdicts.txt</c>. It
 /// tries a fifth of the changes, and all of them with <c>CONSULGEN_ALL_LAWS=1</c>.
 /// </summary>
 /// <remarks>
@@ -54,6 +54,17 @@ public sealed class LawTests
         AssertNoProblem();
     }
 
+    [ConditionalFact(Needs.Time)]
+    public void declaring_a_user_does_not_weaken_the_verdict()
+    {
+        var edit = LawEdits.RemoveUses;
+        foreach (var example in Examples.Value)
+            Compare(example, edit, Apply(edit, example.Old), Apply(edit, example.New), IsAsMild);
+        AssertNoProblem(minComparisons: Examples.Value.Count / 20);
+    }
+
+    private static bool IsAsMild(Verdict plain, Verdict edited) => edited <= plain;
+
     private static bool IsAsStrict(Verdict plain, Verdict edited) => edited >= plain;
 
     private static bool IsSame(Verdict plain, Verdict edited) => edited == plain;
@@ -83,10 +94,11 @@ public sealed class LawTests
             _problems.Add($"{name}: {verdict}, instead of {example.Verdict}. {plan.Decision.Heading}");
     }
 
-    private void AssertNoProblem()
+    private void AssertNoProblem(int? minComparisons = null)
     {
         Assert.True(_problems.Count == 0, $"Of {_comparisons} comparisons:\n{string.Join('\n', _problems)}");
-        Assert.True(_comparisons > Examples.Value.Count, $"Only {_comparisons} edited inventories were valid.");
+        var expected = minComparisons ?? Examples.Value.Count;
+        Assert.True(_comparisons > expected, $"Only {_comparisons} edited inventories were valid.");
     }
 
     private static string Apply(Action<JsonObject> edit, string yaml)

@@ -34,7 +34,7 @@ public sealed class PlanLengthTests
             var next = directory.Write("new.yml", old.Replace(from, to, StringComparison.Ordinal));
             var plan = Tool.Run("plan", directory.Write("old.yml", old), next, "--detailed-exitcode");
             Assert.True(plan is { ExitCode: 3, Lines: { Length: <= MaxLines } }, plan.Out + plan.Error);
-            Assert.StartsWith("Safe.", plan.Out, StringComparison.Ordinal);
+            Assert.StartsWith("Safe: ", plan.Out, StringComparison.Ordinal);
             // The pattern names each changed host for Ansible, so it can't be shortened like a sentence.
             var path = "inventories/eu"; // The length of the temporary directory differs between machines.
             var lines = plan.Lines.Select(line => line.Replace(directory.Path, path, StringComparison.Ordinal));

@@ -35,7 +35,7 @@ public sealed class JudgmentTests
     {
         var plan = Plan(edit);
         Assert.True(PlanText.IsRoutine(plan), Print(plan));
-        Assert.StartsWith("Safe.", Print(plan), StringComparison.Ordinal);
+        Assert.StartsWith("Safe: ", Print(plan), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -163,7 +163,7 @@ public sealed class JudgmentTests
         const string Override = "systemd: { Service: { Environment: 'NODE=${name}' } }";
         var next = SecuredCluster.Compile(Override, "clients: { hosts: { web5: { address: 10.0.1.5 } } }");
         var plan = Planner.CreatePlan(SecuredCluster.Compile(Override), next)!;
-        Assert.StartsWith("Safe.", Print(plan), StringComparison.Ordinal);
+        Assert.StartsWith("Safe: ", Print(plan), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -122,9 +122,7 @@ public sealed class PhaseTests
         var transition = TransitionCatalog.Find(name) ?? throw new InvalidOperationException(name);
         var from = Compile(Inventory(old, Agents));
         var to = Compile(Inventory(next, Agents));
-        Assert.Contains(RiskPage.Plan(Inventory(old, Agents), Inventory(next, Agents)).Risks, d =>
-            d.Severity == Severity.Error
-        );
+        Assert.Contains(RiskPage.Plan(Inventory(old, Agents), Inventory(next, Agents)).Risks, NeedsPhases);
 
         var phases = transition.Phases(from, to);
 
@@ -135,10 +133,13 @@ public sealed class PhaseTests
             var after = phase.Compile();
             Assert.DoesNotContain(
                 Planner.CreatePlan(before, after)?.Risks ?? throw new InvalidOperationException(phase.Name),
-                d => d.Severity == Severity.Error
+                NeedsPhases
             );
             before = after;
         }
+
+        // Only the hosts know whether other files have another CA, so that is a warning.
+        static bool NeedsPhases(Risk risk) => risk.Severity == Severity.Error || risk.Rule == "ca-changed";
     }
 
     private static Compilation Compile(string yaml) =>

@@ -26,12 +26,35 @@ public sealed partial class PlanMarkdownTests : IDisposable
         using var markdown = new StringWriter { NewLine = "\n" };
 
         new PlanTextFormat(color: false, text).Write(plan);
-        new PlanMarkdownFormat(markdown).Write(plan);
+        PlanMarkdownFormat.Write(plan, markdown);
 
+        var heading = PlanText.Sentence(plan);
         // Markdown has the unchanged sizes of datacenters in its part about deploying, which not every plan has.
         var omittedLines = PlanTextFormat.ListCommands(plan).Any() ? [] : PlanText.UnchangedSizes(plan);
-        var markdownContent = OnlyInMarkdown().Replace(markdown.ToString(), "") + string.Join('\n', omittedLines);
+        var unfolded = Regex.Replace(markdown.ToString(), "<details><summary>Changes.*", "Changes");
+        var markdownContent = OnlyInMarkdown().Replace(unfolded, "") + string.Join('\n', omittedLines);
+        // The text repeats its heading in the first finding, and Markdown doesn't.
+        var repeated = PlanText.Findings(plan).Select(one => Sentences.First(one.Finding.Message));
+        repeated = repeated.Where(first => heading.Contains(first.TrimEnd('.'), StringComparison.Ordinal));
+        markdownContent = markdownContent.Replace("See the heading.", "", StringComparison.Ordinal);
+        markdownContent += " " + string.Join(' ', repeated);
         Assert.Equal(SortWords(OnlyInText().Replace(text.ToString(), "")), SortWords(markdownContent));
+    }
+
+    [Fact]
+    public void a_finding_does_not_repeat_the_heading()
+    {
+        var change = VerdictCase.All["a restart hides two only instances"];
+        var lines = Plan(change.Old, change.New).Split('\n');
+        Assert.Equal(lines[0], Assert.Single(lines, line => Regex.IsMatch(line, "find nothing for some seconds")));
+    }
+
+    [Fact]
+    public void a_long_list_of_changes_is_folded()
+    {
+        var meta = string.Join(", ", Enumerable.Range(1, 50).Select(number => $"key{number}: value{number}"));
+        var plan = Plan(Hosts, $"agent: {{ node_meta: {{ {meta} }} }}\n" + Hosts);
+        Assert.Matches("<details><summary>Changes \\(51 lines\\)</summary>[^<]*key50 ", plan);
     }
 
     [Fact]

@@ -3,6 +3,9 @@ namespace ConsulGen.Tests.Planning;
 /// <summary>Each change of <c>verdicts.txt</c> gets its verdict, from exactly the rules that it names.</summary>
 public sealed class VerdictTests
 {
+    private const string AcceptedOutage =
+        "Warning: A program on web1 would find no `db`. You have accepted this as `lookup-broken`.";
+
     public static TheoryData<string> Names => [.. VerdictCase.All.Keys];
 
     [Theory]
@@ -34,7 +37,42 @@ public sealed class VerdictTests
 
         var plan = RiskPage.Plan(change.Old, next.ToYaml());
 
-        Assert.Equal("Warning: You have accepted the risk `lookup-broken`.", PlanText.Sentence(plan));
+        Assert.Equal(AcceptedOutage, PlanText.Sentence(plan));
         Assert.Null(plan.HighestSeverity);
+    }
+
+    [Fact]
+    public void an_accepted_outage_is_the_heading_but_an_unchecked_part_still_counts()
+    {
+        var change = VerdictCase.All["a used service is renamed"];
+        var next = InventoryJson.Parse(change.New);
+        next["risks"] = JsonNode.Parse("""[{ "accept": "lookup-broken", "reason": "It is retired." }]""");
+        next.Child("environment")["GOGC"] = "50";
+
+        var plan = RiskPage.Plan(change.Old, next.ToYaml());
+
+        Assert.Equal(AcceptedOutage, PlanText.Sentence(plan));
+        Assert.Equal(Severity.Warning, plan.HighestSeverity);
+    }
+
+    [Fact]
+    public void each_agent_key_is_harmless_or_has_a_risk_or_says_what_to_review()
+    {
+        var judged = RiskCatalog.Rules.SelectMany(rule => rule.JudgedKeys).ToHashSet();
+        var leaves = AgentKeys.Instance.All.Where(key => AgentKeys.Instance.In(key).IsEmpty);
+        // The keys below these lists are those of `check` and `service`.
+        var others = leaves.Where(key => key.Path is not ("checks" or "services"));
+
+        Assert.Empty(others.Where(key => !ListWithParents(key).Any(HasVerdict)).Select(key => key.Path));
+
+        bool HasVerdict(AgentKey key) =>
+            key.IsInternal || key.HarmlessRange is not null || key.Review is not null
+            || judged.Contains("agent." + key.Path);
+
+        static IEnumerable<AgentKey> ListWithParents(AgentKey key)
+        {
+            var paths = new KeyPath(key.Path.Replace("[]", "", StringComparison.Ordinal)).ListWithParents();
+            return paths.Select(AgentKeys.Instance.Find).OfType<AgentKey>().Prepend(key);
+        }
     }
 }

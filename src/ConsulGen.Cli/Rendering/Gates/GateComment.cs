@@ -20,20 +20,31 @@ internal static class GateComment
 
     public static string Create(GateResult result)
     {
-        var heading = $"## {ChooseIcon(result.Verdict)}{FormatHeading(result.Heading)}\n\n";
+        var title = result.Heading.Truncate(MaxHeadingLength);
+        var heading = $"## {ChooseIcon(result.Verdict)}{Markdown.Sentence(title)}\n\n";
         var shown = new Repetitions();
         if (result.Inventories is [var only])
-            return Shorten($"{heading}Inventory: {FormatPath(only)}\n{FormatDetails(only, shown)}", MaxBytes);
+        {
+            var details = FormatDetails(only, only.Heading, shown);
+            return Shorten($"{heading}Inventory: {FormatPath(only)}\n{details}", MaxBytes);
+        }
 
-        var verdicts = heading + ListVerdicts(result, inventory => FormatHeading(inventory.Heading));
-        if (CountBytes(verdicts) > MaxBytes / 2)
+        var verdicts = heading + ListVerdicts(result, i => IsInHeading(i) ? i.Label : FormatHeading(i.Heading));
+        var hasHeadings = CountBytes(verdicts) <= MaxBytes / 2;
+        if (!hasHeadings)
             verdicts = heading + ListVerdicts(result, inventory => inventory.Label);
         var sections = result
             .Inventories.Where(inventory => inventory.HasDetails)
-            .Select(inventory => $"\n### {FormatPath(inventory)}\n{FormatDetails(inventory, shown)}")
+            .Select(inventory => $"\n### {FormatPath(inventory)}\n{FormatSection(inventory)}")
             .ToList();
         var limit = Math.Max(MinSectionBytes, FindSectionLimit(sections, MaxBytes - CountBytes(verdicts)));
         return Shorten(verdicts + string.Concat(sections.Select(section => Shorten(section, limit))), MaxBytes);
+
+        bool IsInHeading(InventoryResult inventory) =>
+            title.Contains(inventory.Heading.TrimEnd('.'), StringComparison.Ordinal);
+
+        string FormatSection(InventoryResult inventory) =>
+            FormatDetails(inventory, hasHeadings ? inventory.Heading : "", shown);
     }
 
     private static string ListVerdicts(GateResult result, Func<InventoryResult, string> describe) =>
@@ -45,12 +56,12 @@ internal static class GateComment
 
     private static string FormatPath(InventoryResult inventory) => Markdown.Code(inventory.Path);
 
-    private static string FormatDetails(InventoryResult result, Repetitions shown)
+    private static string FormatDetails(InventoryResult result, string heading, Repetitions shown)
     {
         using var output = new StringWriter(CultureInfo.InvariantCulture);
         if (result.Problem is { } problem)
             WriteProblem(problem, output);
-        var format = new PlanMarkdownFormat(output);
+        var format = new PlanMarkdownFormat(output, heading.Truncate(MaxHeadingLength));
         format.WriteFindings(result.CountedFindings);
         if (result.ShownPlan is { } plan)
             format.WriteDetails(plan, shown.SelectNewParts(plan, result.Path));
@@ -59,8 +70,9 @@ internal static class GateComment
 
     private static void WriteProblem(GateProblem problem, TextWriter output)
     {
+        var label = PlanText.Describe(problem.Severity);
         var command = problem.Command is null ? "" : " " + Markdown.Code(problem.Command);
-        output.Write($"\n- **error** `{problem.Rule.Name}`: {Markdown.Sentence(problem.Message)}\n");
+        output.Write($"\n- **{label}** `{problem.Rule.Name}`: {Markdown.Sentence(problem.Message)}\n");
         output.Write($"  - help: {Markdown.Sentence(problem.Advice)}{command}\n");
         foreach (var line in problem.ShortDetails)
             output.Write($"  - {Markdown.Code(line)}\n");

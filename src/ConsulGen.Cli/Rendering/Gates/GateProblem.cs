@@ -2,7 +2,7 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 
-/// <summary>Something outside of the inventory that blocks the gate, such as an outdated bundle.</summary>
+/// <summary>Something outside of the inventory that the gate must report, such as an outdated bundle.</summary>
 /// <param name="Advice">How to fix it. It ends with a colon if a <see cref="Command"/> follows.</param>
 internal sealed record GateProblem(GateRule Rule, string Message, string Advice)
 {
@@ -14,7 +14,11 @@ internal sealed record GateProblem(GateRule Rule, string Message, string Advice)
     /// <summary>A line for each file or secret.</summary>
     public ImmutableArray<string> Details { get; init; } = [];
 
-    public Decision Decision => new(Verdict.Blocked, Rule.Title + ".");
+    /// <summary>An error blocks the gate. With a warning, the verdict is "Not checked".</summary>
+    public Severity Severity { get; init; } = Severity.Error;
+
+    public Decision Decision =>
+        new(Severity == Severity.Error ? Verdict.Blocked : Verdict.NotChecked, Rule.Title + ".");
 
     public string Help => Command is null ? Advice : $"{Advice} {Command}";
 
@@ -24,5 +28,5 @@ internal sealed record GateProblem(GateRule Rule, string Message, string Advice)
             ? Details
             : Details.Take(MaxDetails).Append($"And {Details.Length - MaxDetails} more.");
 
-    public Finding ToFinding() => new(Rule.Name, Severity.Error, SourceSpan.None, Message, Help);
+    public Finding ToFinding() => new(Rule.Name, Severity, SourceSpan.None, Message, Help);
 }

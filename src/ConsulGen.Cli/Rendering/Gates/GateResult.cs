@@ -24,9 +24,10 @@ internal sealed class GateResult(IEnumerable<InventoryResult> inventories)
             if (worst.Plan is { } plan && PlanText.IsRoutine(plan) && Verdict == plan.Verdict)
             {
                 var changed = Inventories.Where(inventory => inventory.Verdict > NoChange).ToList();
-                var only = changed.Count < Inventories.Length ? "only " : "";
-                var tasks = plan.HasManualTasks ? ", and needs manual steps" : "";
-                return $"{worst.Label}. The change affects {only}{NamePaths(changed)}{tasks}.";
+                var costs = changed.GroupBy(inventory => PlanCost.Describe(inventory.Plan!));
+                var parts = costs.Select(alike => $"{alike.Key} (in {NamePaths(alike)})");
+                var tasks = plan.HasManualTasks ? " It needs manual steps." : "";
+                return $"{worst.Label}: {string.Join("; ", parts)}.{tasks}";
             }
 
             var alike = Inventories.Where(inventory => inventory.Heading == worst.Heading);

@@ -5,8 +5,14 @@ namespace ConsulGen.Cli;
 
 /// <summary>For a comment on a pull request.</summary>
 /// <remarks>Text that could become markup is in code spans or blocks, because it can come from inventories.</remarks>
-internal sealed class PlanMarkdownFormat(TextWriter output)
+/// <param name="heading">The heading above the details. A finding doesn't repeat a sentence of it.</param>
+internal sealed class PlanMarkdownFormat(TextWriter output, string heading)
 {
+    /// <summary>Beyond these, the list of changes is folded. With the titles, a comment then has 40 lines.</summary>
+    private const int MaxVisibleLines = 33;
+
+    private int _visibleLines;
+
     /// <summary>The icon with a space after it, or an empty text.</summary>
     public static string ChooseIcon(Verdict verdict) =>
         verdict switch
@@ -17,10 +23,11 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
             _ => "⚠️ ",
         };
 
-    public void Write(ChangePlan plan)
+    public static void Write(ChangePlan plan, TextWriter output)
     {
-        output.Write($"## {ChooseIcon(plan.Verdict)}{Markdown.Sentence(PlanText.Sentence(plan))}\n");
-        WriteDetails(plan, PlanParts.FromPlan(plan));
+        var heading = PlanText.Sentence(plan);
+        output.Write($"## {ChooseIcon(plan.Verdict)}{Markdown.Sentence(heading)}\n");
+        new PlanMarkdownFormat(output, heading).WriteDetails(plan, PlanParts.FromPlan(plan));
     }
 
     /// <summary>Lists findings of <c>lint</c> as a plan does.</summary>
@@ -42,7 +49,7 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
         if (leadsWithUsers)
             WriteSection("**Also note**", notes);
         WriteSection("**Not checked**", Fence("diff", PlanTextFormat.Describe(parts.Unchecked)));
-        WriteSection("**Changes**", Fence("diff", PlanTextFormat.Describe(parts.Changes)));
+        WriteChanges([.. PlanTextFormat.Describe(parts.Changes)], plan.Before.Length + plan.After.Length);
         WriteSection("**Before**", plan.Before.Select(Bullet));
         WriteSection("**After**", plan.After.Select(Bullet));
 
@@ -52,6 +59,19 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
             WriteSection(null, closing);
         if (PlanTextFormat.ListCommands(plan).Any())
             WriteRoutine(plan, sizes, hasUsualRollback ? closing : []);
+    }
+
+    private void WriteChanges(List<string> lines, int followingLines)
+    {
+        if (lines.Count == 0 || _visibleLines + lines.Count + followingLines <= MaxVisibleLines)
+        {
+            WriteSection("**Changes**", Fence("diff", lines));
+            return;
+        }
+
+        output.Write($"\n<details><summary>Changes ({Quantity.Format(lines.Count, "line")})</summary>\n");
+        WriteSection(null, Fence("diff", lines));
+        output.Write("\n</details>\n");
     }
 
     /// <summary>Folds what most plans have in common. The order stays open if it shows an outage.</summary>
@@ -66,12 +86,19 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
         output.Write("\n</details>\n");
     }
 
-    private static IEnumerable<string> Describe(PlanFinding finding)
+    private IEnumerable<string> Describe(PlanFinding finding)
     {
         var (rule, _, span, message, _) = finding.Finding;
         var place = span.Exists ? " at " + Markdown.Code($"{span.Path}:{span.Line}:{span.Column}") : "";
         var source = $"**{finding.Label}** `{rule}`{place}";
-        yield return finding.NamesUsers ? $"{Bullet(message)} ({source})" : $"- {source}: {Markdown.Sentence(message)}";
+        var first = Sentences.First(message);
+        var rest = message[first.Length..].TrimStart();
+        if (heading.Contains(first.TrimEnd('.'), StringComparison.Ordinal))
+            yield return $"- {source}: See the heading.{(rest == "" ? "" : " " + Markdown.Sentence(rest))}";
+        else if (finding.NamesUsers)
+            yield return $"{Bullet(message)} ({source})";
+        else
+            yield return $"- {source}: {Markdown.Sentence(message)}";
         if (finding.Note is var (name, text))
             yield return $"  - {name}: {Markdown.Sentence(text)}";
     }
@@ -85,12 +112,13 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
     private static IEnumerable<string> Fence(string language, IEnumerable<string> lines) =>
         lines.Any() ? ["```" + language, .. lines.Select(line => SafeText.Sanitize(line)), "```"] : [];
 
-    private void WriteSection(string? heading, IEnumerable<string> lines)
+    private void WriteSection(string? title, IEnumerable<string> lines)
     {
         if (!lines.Any())
             return;
-        if (heading is not null)
-            output.Write($"\n{heading}\n");
+        _visibleLines += lines.Count(line => !line.StartsWith("```", StringComparison.Ordinal)) + 1;
+        if (title is not null)
+            output.Write($"\n{title}\n");
         output.Write($"\n{string.Join('\n', lines)}\n");
     }
 }

@@ -92,6 +92,12 @@ public sealed class AgentKey
             null => null,
         };
 
+    /// <summary>
+    /// What a reviewer must check if the key, or one below it, changes in a way that no risk judges. One or two
+    /// sentences. Null if a parent says it, if the key is harmless, or if a risk judges each change.
+    /// </summary>
+    public string? Review => Find("review")?.GetString();
+
     /// <summary>The first release that reads the key but ignores it.</summary>
     public ConsulVersion? WithoutEffectSince => FindVersion("without_effect_since");
 

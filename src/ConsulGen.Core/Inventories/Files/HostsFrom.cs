@@ -41,6 +41,9 @@ public sealed class HostsFrom
     internal IEnumerable<SourceText> Exports =>
         _exports.Select(export => new SourceText(export.Key, _lists[export.Value].WriteUsed()));
 
+    /// <summary>The paths of the files that an export of <c>deploy.ansible_inventory</c> writes.</summary>
+    internal SortedSet<string> ExportPaths { get; } = new(StringComparer.Ordinal);
+
     /// <returns>Null if a file can't be read.</returns>
     internal YamlMapping? Expand(YamlMapping root, FindingBag findings)
     {
@@ -195,6 +198,8 @@ public sealed class HostsFrom
             Limits.Report(_findings, at, $"{Limits.Count(Limits.Hosts)} hosts", "Use several inventories.");
         else if ((Export(name, options) ?? _files.ReadPart(name, Rule, _findings, help)) is { } file)
         {
+            if (IsExported(options))
+                ExportPaths.Add(ReferencedFiles.Resolve(name.Text, name.Span));
             var list = _lists.GetOrAdd(file, _ => new HostList(file));
             if (list.Redaction is { } redaction)
                 _findings.Add(

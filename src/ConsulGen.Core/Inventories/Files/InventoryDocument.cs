@@ -24,6 +24,9 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
     /// <inheritdoc cref="HostsFrom.Exports"/>
     public IEnumerable<SourceText> HostExports => _hostsFrom.Exports;
 
+    /// <inheritdoc cref="HostsFrom.ExportPaths"/>
+    public IEnumerable<string> AnsibleExports => _hostsFrom.ExportPaths;
+
     /// <summary>Parses the files, and merges them with their bases and lists of hosts. Mistakes are findings.</summary>
     /// <param name="sources">One file, or the files of a directory in the order of their names.</param>
     /// <returns>Null if a file can't be read, which the findings explain.</returns>

@@ -47,6 +47,9 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
     public string? FindStatePrefix(Agent agent) =>
         Preset.StatePrefix?.Render(Variables(agent, false), Escapes.ForPath(".hcl"), null).Text;
 
+    /// <summary>Whether it has a lock in Consul. An app with another storage has its lock there too.</summary>
+    public bool HoldsLock(Agent agent) => Preset.HoldsLock && FindStatePrefix(agent) is not "";
+
     /// <summary>Its settings, with a checksum in place of the text of each file, which may contain a secret.</summary>
     public MapValue HideTexts()
     {

@@ -81,7 +81,7 @@ def restore_file(run: Run, datacenter: str) -> None:
     run.observe(replace(run.observed, datacenters={}))
     run.lock.replaces_others = True
     observe_after_change(run, datacenter)
-    run.state.merge(state_before, ignored=set())
+    run.state.merge(state_before, ignored=set(), hosts=run.contract.hosts)
     run.state[datacenter].unfinished = "restore"
     adopt_restored_data(run, datacenter, left_over)
     run.result.pending.append(

@@ -58,7 +58,7 @@ class NamedHost:
 
     datacenter: str
     name: str
-    identity: str  # The role, node name and address. If these change, a new host replaces the old one.
+    identity: str  # The role, node name and address: see identities.py. A host with another one replaces the old one.
     role: str
 
     @property
@@ -84,6 +84,8 @@ class Host(NamedHost):
     version: str = ""  # of Consul
     raft: str = ""  # the ADDRESS:PORT of a server. Empty if it is unknown before the server starts.
     wan_address: str = ""
+    # What gives the agent's address: an IP address, a template, or "detected". Empty if that is `address` itself.
+    advertises: str = ""
     ansible_name: str = ""
     managed: bool = True  # The bundle has files for the host.
     secrets: Sequence[str] = ()  # Without `managed`: the references of the secrets that its owner must install.

@@ -21,13 +21,14 @@ from typing import Any, NamedTuple
 
 from .contract import Host, NamedHost
 from .errors import DeployError
+from .identities import is_same_host
 
 # A copy of the state: "serial", "run" and "data" for each datacenter.
 Parts = dict[str, dict[str, Any]]
 
 # Increase FORMAT when a field of the state is added, is removed, or gets another meaning. In an older state, a new
 # field has its default. DatacenterState.decode must convert all other differences.
-FORMAT = 4
+FORMAT = 5
 OLDEST_FORMAT = 3  # that of the first release
 MIXED_FILES = "mixed"  # A host that has files of two bundles gets this in place of its hash.
 
@@ -54,6 +55,7 @@ class HostRecord(NamedHost):
     # What the host had when it last passed its health gate:
     hash: str = ""  # the hash of its files and secrets
     source: str = ""  # the hash of its inventory: see abbreviate_source
+    address_source: str = ""  # its address, a space, and its `advertises`
     unit: str = ""  # the name of its service unit
     firewall: str = ""  # the firewall's tool, such as nftables. Empty without a firewall.
     servers: Sequence[str] = field(default_factory=list)  # the addresses of the servers that its firewall admits
@@ -85,6 +87,7 @@ class Attempt:
     healthy: Sequence[str]  # "check:ID" for each healthy check, and "service:NAME" for each healthy service
     is_rolled_back: bool = False
     checks_index: int = 0  # the Raft index at which the catalog got the newest of the host's health checks
+    address: str = ""  # The agent must keep this IP address. Empty unless the change spells its address differently.
 
     # Only before a restart, and only for the services that applications have registered through the API:
     instances: Mapping[str, int] = field(default_factory=dict)  # the datacenter's healthy instances, by service
@@ -252,6 +255,21 @@ class DatacenterState:
             raise other_format from None
         return state
 
+    def respell_addresses(self, hosts: Mapping[str, Host]) -> None:
+        """Moves all that is known about each of these hosts to its new ID, if it is the same host as before."""
+        for record in list(self.hosts.values()):
+            host = hosts.get(record.key)
+            if host is None or identify(host) in self.hosts or not is_same_host(record.identity, host.identity):
+                continue
+            new_id = identify(host)
+            self.hosts[new_id] = replace(self.hosts.pop(record.id), identity=host.identity, address=host.address)
+            if record.id in self.lost:
+                self.lost[new_id] = replace(self.lost.pop(record.id), identity=host.identity)
+            if record.id in self.attempts:
+                self.attempts[new_id] = self.attempts.pop(record.id)
+            if record.id in self.restarts:
+                self.restarts[new_id] = self.restarts.pop(record.id)
+
     def list_object_records(self, key: str) -> list[ObjectRecord]:
         """Returns the object's record, and then those of the earlier objects with its name."""
         return ([self.objects[key]] if key in self.objects else []) + self.former_objects.get(key, [])
@@ -323,11 +341,15 @@ class DeploymentState:
             lost = state.lost.pop(host_id)
             self.update_record(replace(state.hosts[host_id], node_id=lost.node_id))
 
-    def merge(self, copy: Parts, ignored: set[str]) -> None:
-        """Takes what is newer in the copy, except for the ignored datacenters. Raises DeployError like `decode`."""
+    def merge(self, copy: Parts, ignored: set[str], hosts: Mapping[str, Host]) -> None:
+        """Takes what is newer in the copy, except for the ignored datacenters. Raises DeployError like `decode`.
+
+        hosts: those of the bundle, by their keys. Each keeps its record if its address only has another spelling.
+        """
         for name, part in copy.items():
             if name not in ignored and part["serial"] > self[name].serial:
                 self.datacenters[name] = DatacenterState.decode(part) or self[name]
+                self.datacenters[name].respell_addresses(hosts)
 
     def update_record(self, record: HostRecord) -> None:
         """Replaces the record with the same ID. A server that ConsulGen didn't install has none, and gets none."""

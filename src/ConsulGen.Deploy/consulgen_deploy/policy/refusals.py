@@ -10,6 +10,7 @@ from ..model.contract import Contract, Host
 from ..model.errors import Problem, ProblemKind, list_names
 from ..model.options import DATA_LOST, FAILING_CHECKS, STATE_LOST, UNKNOWN_HEALTH, Options
 from ..model.state_view import StateView
+from .addresses import find_unintended_moves
 from .facts import Facts
 from .federation import find_hosts_with_other_key, find_missing_tokens
 from .gossip import lacks_gossip_key
@@ -49,6 +50,7 @@ def find_refusals(facts: Facts) -> Iterator[str | Problem]:
         yield from find_unfenced_servers(facts, datacenter)
     for host in facts.compared_hosts:
         yield from find_foreign_agent(facts, host, facts.observed.reports[host.key])
+        yield from find_unintended_moves(facts, host)
     for cluster in facts.contract.clusters:
         yield from find_lost_trust(facts, cluster)
         yield from find_skipped_ca_step(facts, cluster)

@@ -13,6 +13,8 @@ internal sealed class AppSettingOverridden : AgentRule
             {
                 var need = (MapValue)value;
                 var path = key.Split('.');
+                if (key == "leave_on_terminate" && app.Preset.HoldsLock && !app.HoldsLock(agent))
+                    continue;
                 if (!IsMet(agent, path, need) && need.Text("otherwise") is { } consequence)
                     report(
                         agent.DeclaredConfig.At(path) is { Span.Exists: true } written ? written.Span : app.Span,

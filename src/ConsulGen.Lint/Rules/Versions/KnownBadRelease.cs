@@ -19,7 +19,7 @@ public sealed class KnownBadRelease : LintRule
             else
                 report(
                     span,
-                    $"Consul {agent.Version} has {count} known bugs that affect you. The most urgent: "
+                    $"Consul {agent.Version} has {count} known bugs that affect you, and this is the most urgent: "
                         + $"{issue.Consequence}",
                     $"{fix} To see the others, run `consulgen explain {agent.Version}`."
                 );

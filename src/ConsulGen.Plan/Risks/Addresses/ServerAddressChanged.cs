@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -15,7 +16,9 @@ internal sealed class ServerAddressChanged : DatacenterRisk
 
     protected override void Check(DatacenterChange datacenter, Report report)
     {
-        var servers = datacenter.KeptServers.FindKept((old, next) => old.AdvertisedAddress != next.AdvertisedAddress);
+        var servers = datacenter.KeptServers.FindKept((old, next) =>
+            HostIdentity.FromHost(old).MovesTo(HostIdentity.FromHost(next))
+        );
         if (servers is [var first, ..] && datacenter.StopsWithout(servers))
             report(
                 Severity.Error,

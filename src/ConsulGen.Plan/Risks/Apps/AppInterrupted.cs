@@ -82,7 +82,7 @@ internal sealed class AppInterrupted : RiskRule
         var old = change.Old!;
         var leaves = old.Config.Flag("leave_on_terminate") ?? !old.IsServer;
         // Only these presets were tried with an agent that restarts without leaving.
-        if (app.Preset.HoldsLock)
+        if (app.HoldsLock(old))
             return leaves || change.Update == HostUpdate.Replace ? LosesLock : null;
         if (rights.FindForApp(old, app)?.Rights.FindRule(new("session", old.NodeName)) == Access.Write)
             return leaves ? LosesSessions : MayMissLockChanges;

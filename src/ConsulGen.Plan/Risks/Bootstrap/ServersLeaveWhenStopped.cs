@@ -19,6 +19,9 @@ internal sealed class ServersLeaveWhenStopped : DatacenterRisk
         var servers = datacenter.KeptServers.FindKept((old, next) => next.Stop.Leaves && !old.Stop.Leaves);
         if (servers is not [var first, ..] || first.New is not { } changed)
             return;
+        var consequence = datacenter.New!.ServerCount == 1
+            ? "Running clients then lose their server, and don't join it again before they restart."
+            : "Each restart then removes a voter from Raft until the server joins again.";
         report(
             Severity.Warning,
             first.SpanOf(
@@ -29,8 +32,7 @@ internal sealed class ServersLeaveWhenStopped : DatacenterRisk
                 "supervisor.stopsignal"
             ),
             $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} will leave the cluster each time "
-                + $"{(servers.Count == 1 ? "it stops" : "they stop")}. Each restart then removes a voter from Raft "
-                + $"until the server joins again.",
+                + $"{(servers.Count == 1 ? "it stops" : "they stop")}. {consequence}",
             changed.Stop.Setting == "ExecStop"
                 ? "Remove `consul leave` from `ExecStop`. Run it only on servers that you remove."
                 : $"Remove `{changed.Stop.Setting}`. Run `consul leave` only on servers that you remove.",

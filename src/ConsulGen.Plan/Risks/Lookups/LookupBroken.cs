@@ -18,7 +18,7 @@ internal sealed class LookupBroken : LookupRisk
         difference.KeyPath.Names switch
         {
             ["kv"] => difference.Old is null && !HasRunningReader(difference.KvPair!, change),
-            ["prepared_queries", ..] => difference.OldOwner is null || IsRetiredQuery(difference, change),
+            ["prepared_queries", ..] => difference.OldOwner is null,
             ["services", ..] => difference.OldOwner is null && !GivesAccessToHost(difference),
             ["config_entries", ..] => IsEntryOfNewOrRemovedService(difference, change),
             ["uses", ..] or ["apps", "registers" or "uses"] => true,
@@ -96,15 +96,6 @@ internal sealed class LookupBroken : LookupRisk
     private static bool GivesAccessToHost(Difference difference) =>
         difference.Key == "services.check.args"
         || difference.New.ListItems<MapValue>().Any(item => item["args"] is not null || !UpstreamChanged.IsLocal(item));
-
-    /// <summary>Whether a query is removed, and the old inventory had declared who uses it.</summary>
-    private static bool IsRetiredQuery(Difference difference, TopologyChange change)
-    {
-        var name = difference.ObjectName;
-        var users = change.Old.Effects.Lookups.Where(lookup => lookup.Kind != LookupKind.Query);
-        return difference.NewOwner is null
-            && users.Any(u => u.Target.Kind == TargetKind.Query && u.Target.Name == name);
-    }
 
     private static bool IsEntryOfNewOrRemovedService(Difference difference, TopologyChange change)
     {

@@ -21,47 +21,28 @@ internal sealed class CaChanged : DatacenterRisk
 
     protected override void Check(DatacenterChange datacenter, Report report)
     {
-        var changed = datacenter.Agents.FindKept((old, next) =>
-            Ca(old) is { } before
-            && Ca(next) is { } after
-            && RelativePath(old, before) != RelativePath(next, after)
-        );
-        if (changed is not [{ Old: { } was, New: { } becomes } first, ..])
-            return;
-        var atOnce = changed.FindKept((old, next) =>
+        var agents = datacenter.Agents.FindKept((old, next) =>
             VerifiesCertificates(old)
             && VerifiesCertificates(next)
-            && RelativePath(old, Certificate(old)) != RelativePath(next, Certificate(next))
+            && HasOtherName(Ca(old), Ca(next))
+            && HasOtherName(Certificate(old), Certificate(next))
         );
-        if (atOnce.Count > 0)
-            report(
-                Severity.Error,
-                first.SpanOf([.. Keys]),
-                $"The CA and the certificate of {AgentCount.Describe(atOnce, "agent")} in {datacenter.Name} "
-                    + $"change at the same time. Agents with the old CA and agents with the new CA would reject "
-                    + $"each other.",
-                "Use three changes. First add the new CA to the CA file. Then replace the certificates. Then "
-                    + "remove the old CA.",
-                atOnce.Select(a => a.Name)
-            );
-        else
+        if (agents is [var first, ..])
             report(
                 Severity.Warning,
                 first.SpanOf([.. Keys]),
-                $"The CA file of {AgentCount.Describe(changed, "agent")} in {datacenter.Name} changes from "
-                    + $"{Ca(was)} to {Ca(becomes)}. Agents reject certificates of a CA that isn't in their file.",
-                "Keep both CAs in the file until no agent uses an old certificate.",
-                changed.Select(a => a.Name)
+                $"{AgentCount.Describe(agents, "agent").Capitalize()} in {datacenter.Name} will get another CA file "
+                    + "and another certificate at the same time. If that is another CA, agents with the old and the "
+                    + "new files reject each other.",
+                "For another CA, use three changes. First add the new CA to the CA file. Then replace the "
+                    + "certificates. Then remove the old CA.",
+                agents.Select(a => a.Name)
             );
     }
 
-    /// <summary>
-    /// Makes a path relative to the configuration directory, so that moving the directory changes nothing.
-    /// </summary>
-    private static string? RelativePath(Agent agent, string? path) =>
-        path?.StartsWith(agent.Install.ConfigDir + "/", StringComparison.Ordinal) is true
-            ? path[agent.Install.ConfigDir.Length..]
-            : path;
+    /// <summary>A file that only moves to another directory is probably the same one.</summary>
+    private static bool HasOtherName(string? old, string? next) =>
+        old is not null && next is not null && old.Split('/')[^1] != next.Split('/')[^1];
 
     private static string? Ca(Agent agent) => Text(agent, "ca_file") ?? Text(agent, "ca_path");
 

@@ -139,7 +139,8 @@ internal sealed class TlsChanged : RiskRule
     /// </summary>
     private static bool IsReconfigured(AgentChange agent)
     {
-        if (agent is not { Old: { } old, New: { } next })
+        // With another role, a new agent joins, whose settings lint compares with those of the others.
+        if (agent is not { Old: { } old, New: { } next } || old.IsServer != next.IsServer)
             return false;
         var before = RpcTls.FromAgent(old);
         return before != RpcTls.FromAgent(next) with { PrefersTls = before.PrefersTls };

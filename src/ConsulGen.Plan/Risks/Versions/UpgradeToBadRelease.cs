@@ -24,7 +24,7 @@ internal sealed class UpgradeToBadRelease : RiskRule
                     Severity.Warning,
                     agents[0].SpanOf("consul.version"),
                     $"Consul {agents[0].Agent.Version} has a known bug that affects "
-                        + $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name}. {issue.Consequence}",
+                        + $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name}: {issue.Consequence}",
                     issue.Fix(agents[0].Agent, next, change.New),
                     agents.Select(a => a.Name),
                     issue

@@ -32,4 +32,4 @@ datacenters:
           services: { here-and-there: { tags: [c], meta: { y: null, z: "${zone}" } } }
           hosts:
             db2: { address: 10.0.2.2, agent: { bind_addr: null, telemetry: null } }
-lint: { ignore: { no-zone-spread: the zone is inherited on purpose, advertise-address-guessed: db2 has one address } }
+lint: { ignore: { no-join-address: a test, no-zone-spread: the zone is inherited on purpose, advertise-address-guessed: db2 has one address } }

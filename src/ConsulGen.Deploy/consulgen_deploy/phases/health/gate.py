@@ -21,6 +21,7 @@ from ...model.answer import Answer
 from ...model.contract import OUTGOING_TLS_PHASE, Host
 from ...model.errors import ApiError, DeployError, Problem, ProblemKind, TimedOut, Unreachable
 from ...model.options import FAILING_CHECKS, UNKNOWN_HEALTH
+from ...policy.addresses import describe_move
 from ...policy.host_actions import list_changed_checks
 from ...run.run import Run
 from ..hosts.installing import run_without_files
@@ -55,13 +56,26 @@ class HealthGate:
 
     def await_all(self) -> dict[Host, Problem]:
         """Waits until all agents pass, or for the timeout. Returns why each of the others has failed."""
+        moves = {host: problem for host in self._reports if (problem := self._read_move(host))}
+        for host in moves:  # Waiting can't repair that.
+            del self._obstacles[host]
         seconds = self._run.options.timeout + max(self._count_seconds_to_run(host) for host in self._reports)
         with contextlib.suppress(TimedOut):
             self._run.connections.wait_until("the changed agents to be healthy", self._check_remaining, seconds)
-        return {
+        return moves | {
             host: Problem(f"{self._describe(host, obstacle)}. Timed out after {seconds} s.", obstacle.kind, host.key)
             for host, obstacle in self._obstacles.items()
         }
+
+    def _read_move(self, host: Host) -> Problem | None:
+        """Asks an agent that must keep its address. Gossip would show another one only after half a minute."""
+        attempt = self._run.state.find_attempt(host)
+        if attempt is None or not attempt.address:
+            return None
+        agent = self._ask_restarted_agent(host, "agent/self")
+        if agent is None or agent["Member"]["Addr"] == attempt.address:
+            return None
+        return Problem(f"{describe_move(host, attempt.address, agent['Member']['Addr'])}.", subject=host.key)
 
     def _describe(self, host: Host, obstacle: Problem) -> str:
         """Returns the obstacle's text, with the agent's own output of its failing checks if it can be asked.
@@ -102,6 +116,10 @@ class HealthGate:
         membership = describe_membership(host, members)
         if membership:
             return Problem(membership)
+        attempt = self._run.state.find_attempt(host)
+        member = members.get(host.node.lower())
+        if attempt and member and attempt.address not in ("", member.address):
+            return Problem(describe_move(host, attempt.address, member.address))
         texts = self._check_raft(host) or find_catalog_obstacles(host, members, node)
         if texts:
             return Problem("; ".join(texts))
@@ -172,15 +190,20 @@ class HealthGate:
 
     def _read_own_checks(self, host: Host) -> list[Check] | None:
         """Asks a restarted agent for its checks. Returns None if it hasn't restarted, or can't be asked."""
+        checks_by_id = self._ask_restarted_agent(host, "agent/checks")
+        return None if checks_by_id is None else list(checks_by_id.values())
+
+    def _ask_restarted_agent(self, host: Host, path: str) -> Json | None:
+        """Returns the answer of the agent's own API. None if it hasn't restarted, or can't be asked."""
         if self._reports[host].action is not Action.RESTART or not self._run.bundle.settings_of(host).api["api"]:
             return None
         try:
-            [checks_by_id] = self._run.connections.own_api_of(host).require(call("GET", "agent/checks"))
+            [body] = self._run.connections.own_api_of(host).require(call("GET", path))
         except LockLost:
             raise
         except DeployError:  # A client may lack Python, which this request needs.
             return None
-        return list(checks_by_id.values())
+        return dict(body)
 
     def _ping_servers(self, client: Host) -> Problem | None:
         """Asks the client itself whether it reaches the servers, and returns the problem if not.

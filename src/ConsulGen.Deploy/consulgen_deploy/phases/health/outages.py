@@ -92,24 +92,29 @@ def await_other_instances(
     await_other_hosts(connections, name_hosts(agents), read_obstacles)
 
 
-def await_replacements(run: Run, records: Sequence[HostRecord]) -> None:
-    """Returns once these old hosts can go without leaving a look-up empty that other instances are meant to answer.
+def await_replacements(run: Run, agents: Sequence[HostRecord], awaits_absent_hosts: bool) -> None:
+    """Returns once these old agents can go without leaving a look-up empty that other instances are meant to answer.
 
     The checks of a new instance are critical until they have run, and no gate waits for that. Raises DeployError.
+
+    awaits_absent_hosts: whether the services of hosts that the run skips, such as optional ones that are off, count as
+    meant to answer. That is false if a successor is about to start, and to bring the services back.
     """
     facts = run.facts
     if OUTAGE in facts.options.accept or facts.options.command == "restore" or facts.contract.is_external:
         return
     for datacenter in facts.contract.datacenters:
-        # After a reverted move, a current agent has the node name of an old host.
-        current_nodes = {host.node.lower() for host in facts.contract.all_hosts if host.datacenter == datacenter}
-        agents = [record for record in records if record.datacenter == datacenter and record.is_agent]
-        leaving = [record for record in agents if record.node.lower() not in current_nodes]
-        if leaving and facts.observed.is_available(datacenter):
-            await_replacements_in(run.connections, datacenter, leaving)
+        leaving = [record for record in agents if record.datacenter == datacenter]
+        if not leaving or not facts.observed.is_available(datacenter):
+            continue
+        hosts = [host for host in facts.contract.hosts.values() if host.datacenter == datacenter]
+        absent = [host for host in hosts if awaits_absent_hosts and host.key not in facts.observed.reports]
+        await_replacements_in(run.connections, datacenter, leaving, {name for host in absent for name in host.services})
 
 
-def await_replacements_in(connections: Connections, datacenter: str, records: Sequence[HostRecord]) -> None:
+def await_replacements_in(
+    connections: Connections, datacenter: str, records: Sequence[HostRecord], absent_services: set[str]
+) -> None:
     api = connections.apis[datacenter]
     leaving_nodes = {record.node.lower() for record in records}
     requests = [call("GET", "catalog/node/{}", record.node) for record in records]
@@ -122,18 +127,18 @@ def await_replacements_in(connections: Connections, datacenter: str, records: Se
         return [
             f"{selection} has no other healthy instance"
             for instances in bodies
-            for selection in list_lost_selections(instances or [], leaving_nodes)
+            for selection in list_lost_selections(instances or [], leaving_nodes, absent_services)
         ]
 
     if services:
         await_other_hosts(connections, name_hosts(records), read_obstacles)
 
 
-def list_lost_selections(instances: Sequence[Json], leaving_nodes: set[str]) -> list[str]:
-    """Returns what selects a healthy instance on these nodes, and only unhealthy instances on other nodes."""
+def list_lost_selections(instances: Sequence[Json], leaving_nodes: set[str], absent_services: set[str]) -> list[str]:
+    """Returns what selects a healthy instance on these nodes, and only unhealthy or absent instances elsewhere."""
     answered_by_leaving: set[str] = set()
     answered_by_others: set[str] = set()
-    meant_for_others: set[str] = set()
+    meant_for_others = set(absent_services)
     for instance in instances:
         selections = list_selections(instance["Service"])
         if instance["Node"]["Node"].lower() in leaving_nodes:

@@ -10,6 +10,7 @@ from functools import partial
 
 from ...hosts.report import Action
 from ...model.contract import Host, name_hosts
+from ...policy.addresses import find_address_to_keep
 from ...policy.facts import Facts
 from ...policy.host_actions import find_action, is_new, list_changed_checks, needs_change, needs_own_step, stays_up
 from ...policy.install_options import create_apply_options
@@ -20,7 +21,7 @@ from ..health.checks import list_tested_checks, read_attempts
 from ..health.outages import await_spare_instances
 from ..step import Step
 from .host_changes import change_hosts
-from .removal import decide_removal
+from .removal import decide_removal_before_successors
 from .stale_nodes import decide_node_repairs
 
 RESTART_PERCENT = 20  # This share of a service's hosts may restart at once, as in RestartBatches.cs.
@@ -46,8 +47,8 @@ def decide_batches(facts: Facts, hosts: Sequence[Host]) -> Iterator[Step]:
         replaced = [record for host in batch for record in list_replaced_hosts(facts, host)]
         for record in replaced:
             if record.is_server:
-                yield from decide_removal([record])
-        yield from decide_removal([record for record in replaced if not record.is_server])
+                yield from decide_removal_before_successors([record])
+        yield from decide_removal_before_successors([record for record in replaced if not record.is_server])
         yield Step(partial(change_batch, hosts=batch), f"{find_verb(facts, batch)} {name_hosts(batch)}")
 
 
@@ -82,9 +83,11 @@ def order_batches(facts: Facts, hosts: Sequence[Host]) -> list[list[Host]]:
         batches += split_off_canaries(facts, [host for host in reloading if host.datacenter == datacenter])
 
     # Replacing an old agent interrupts its services, like a restart. All other agents can start at once.
+    # Hosts that bring more instances of a service come first, because they can answer while others are replaced.
     replacing = [host for host in starting if list_replaced_hosts(facts, host)]
-    batches += group_by_batch(facts, replacing)
     batches.append([host for host in starting if host not in replacing])
+    batches += group_by_batch(facts, [host for host in replacing if has_more_services(facts, host)])
+    batches += group_by_batch(facts, [host for host in replacing if not has_more_services(facts, host)])
 
     # The restart of a proxy interrupts a service just as the restart of its agent does.
     batches += [[host] for host in restarting_proxy if host.is_server]
@@ -94,6 +97,11 @@ def order_batches(facts: Facts, hosts: Sequence[Host]) -> list[list[Host]]:
     batches += [[host] for host in balancers if find_action(facts, host) is not Action.START]
     batches += [[host] for host in balancers if find_action(facts, host) is Action.START]
     return batches
+
+
+def has_more_services(facts: Facts, host: Host) -> bool:
+    """Whether the host has a service that the old hosts which it replaces lack."""
+    return bool(set(host.services) - {name for record in list_replaced_hosts(facts, host) for name in record.services})
 
 
 def split_off_canaries(facts: Facts, hosts: Sequence[Host]) -> list[list[Host]]:
@@ -175,9 +183,12 @@ def find_verb(facts: Facts, batch: Sequence[Host]) -> str:
 
 
 def change_batch(run: Run, hosts: Sequence[Host]) -> None:
-    canaries = read_missing_canaries(run.connections, hosts) if len(hosts) > 1 else []
-    others = [host for host in hosts if host not in canaries]
-    for group in (canaries, others):
+    # One host tries another spelling of its address, because only the hosts know what a template gives.
+    first = [host for host in hosts if find_address_to_keep(run.facts, host)][:1]
+    rest = [host for host in hosts if host not in first]
+    canaries = read_missing_canaries(run.connections, rest) if len(rest) > 1 else []
+    others = [host for host in rest if host not in canaries]
+    for group in (first, canaries, others):
         if not group:
             continue
         restarting = [host for host in group if find_action(run.facts, host) is Action.RESTART]

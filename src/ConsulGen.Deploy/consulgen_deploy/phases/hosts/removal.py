@@ -60,8 +60,21 @@ def decide_remaining_removals(facts: Facts) -> Iterator[Step]:
 def decide_removal_when_replaced(records: Sequence[HostRecord]) -> Iterator[Step]:
     """Removes hosts whose successors already run, once those are healthy."""
     if records:
-        yield Step(partial(await_replacements, records=records))
+        yield Step(partial(await_removable, records=records, awaits_absent_hosts=True))
     yield from decide_removal(records)
+
+
+def decide_removal_before_successors(records: Sequence[HostRecord]) -> Iterator[Step]:
+    """Removes hosts whose successors can't start beside them, once the instances on other hosts are healthy."""
+    if records:
+        yield Step(partial(await_removable, records=records, awaits_absent_hosts=False))
+    yield from decide_removal(records)
+
+
+def await_removable(run: Run, records: Sequence[HostRecord], awaits_absent_hosts: bool) -> None:
+    # After a reverted move, a current agent has the node name of an old host, and stays.
+    agents = [find_removable_identity(run.facts, record) for record in records if record.is_agent]
+    await_replacements(run, [record for record in agents if record.node], awaits_absent_hosts)
 
 
 def decide_removal(records: Sequence[HostRecord]) -> Iterator[Step]:

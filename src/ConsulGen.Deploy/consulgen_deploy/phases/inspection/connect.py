@@ -149,7 +149,7 @@ def merge_states(run: Run, agents: Sequence[Host]) -> None:
     """
     for host in agents:
         others = set(run.contract.datacenters) - set(run.contract.cluster_of(host.datacenter).datacenters)
-        run.state.merge(run.observed.inspections[host.key].state, others)
+        run.state.merge(run.observed.inspections[host.key].state, others, run.contract.hosts)
 
 
 def omit_unreachable_datacenters(run: Run) -> None:
@@ -239,7 +239,8 @@ def lock_old_servers(run: Run) -> None:
             store = run.stores.get(record.datacenter)
             if isinstance(store, DiskStore):
                 store.old_servers[record.id] = run.connections.relays[record.id]
-            run.state.merge(outcome.state, ignored=set(run.contract.datacenters) - {record.datacenter})
+            others = set(run.contract.datacenters) - {record.datacenter}
+            run.state.merge(outcome.state, others, run.contract.hosts)
 
 
 def lock_old_server(connections: Connections, record: HostRecord) -> Inspection | Unreachable | None:

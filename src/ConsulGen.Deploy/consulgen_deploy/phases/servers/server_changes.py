@@ -35,7 +35,7 @@ from ...run.run import Run
 from ..health.outages import await_spare_instances
 from ..hosts.host_changes import change_hosts
 from ..hosts.installing import observe_server_again, run_on_host
-from ..hosts.removal import decide_removal, decide_removal_when_replaced
+from ..hosts.removal import decide_removal, decide_removal_before_successors, decide_removal_when_replaced
 from ..hosts.stale_nodes import decide_node_repairs
 from ..inspection.datacenters import observe_after_change
 from ..state.records import record_node_id, record_required_restart
@@ -141,7 +141,7 @@ def decide_with_leader(facts: Facts, datacenter: str, old: Sequence[HostRecord])
     yield from decide_node_repairs(facts, datacenter, [host for host in servers if host.key in facts.observed.reports])
     for host in changing:
         for record in replaced_by[host]:
-            yield from decide_removal([record])
+            yield from decide_removal_before_successors([record])
         yield decide_change(facts, host)
     yield from decide_restarts_after_join(facts, datacenter)
     for record in removed_last:

@@ -14,6 +14,7 @@ from ...hosts.report import Action, Report
 from ...model.contract import Host
 from ...model.secrets import derive_accessor
 from ...model.state import Attempt, HostRecord, abbreviate_source, identify
+from ...policy.addresses import describe_address_source, find_address_to_keep
 from ...policy.facts import Facts
 from ...policy.host_actions import compute_host_hash
 from ...policy.install_options import list_server_addresses
@@ -40,7 +41,7 @@ def record_attempts(run: Run, datacenter: str, hosts: Sequence[Host]) -> None:
                 instances={**attempt.instances, **earlier.instances},
                 check_seconds=max(attempt.check_seconds, earlier.check_seconds),
             )
-        run.state.set_attempt(host, attempt)
+        run.state.set_attempt(host, replace(attempt, address=find_address_to_keep(run.facts, host)))
 
 
 def record_ungated_attempts(run: Run, hosts: Sequence[Host]) -> list[Host]:
@@ -115,7 +116,10 @@ def record_success(run: Run, host: Host) -> None:
 def create_passed_record(facts: Facts, host: Host, record: HostRecord) -> HostRecord:
     """Returns the host's record with what the bundle gives the host."""
     record = replace(
-        record, tokens=list_token_accessors(facts, host), source=abbreviate_source(facts.bundle.read_source())
+        record,
+        tokens=list_token_accessors(facts, host),
+        source=abbreviate_source(facts.bundle.read_source()),
+        address_source=describe_address_source(host),
     )
     new_hash = compute_host_hash(facts, host)
     if record.hash == new_hash:

@@ -68,14 +68,14 @@ def merge_kv_state(run: Run, cluster: Cluster, store: KvStore, is_on_disks: bool
             parts = store.load(head)
         except DeployError:  # The state in the KV store is forged or damaged, so only the disks count.
             return
-        run.state.merge(parts, other_clusters)
+        run.state.merge(parts, other_clusters, run.contract.hosts)
         return
 
     # This run can have recorded hosts before it could read the KV store. The stored state must win over that.
     for name in cluster.datacenters:
         run.state[name].serial = 0
     if not (is_on_disks and is_copy(head)):
-        run.state.merge(store.load(head), other_clusters)
+        run.state.merge(store.load(head), other_clusters, run.contract.hosts)
     if not has_any_state(run.state, cluster):
         run.observe(replace(run.observed, lost_states={*run.observed.lost_states, cluster.primary_datacenter}))
 

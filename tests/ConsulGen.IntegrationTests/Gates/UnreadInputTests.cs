@@ -1,0 +1,114 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace ConsulGen.Tests.Gates;
+
+/// <summary><c>check</c> is never green about a changed input that it hasn't read.</summary>
+[SuppressMessage("Globalization", "CA1307", Justification = "xunit compares text ordinally.")]
+public sealed class UnreadInputTests : IDisposable
+{
+    private const string Servers =
+        "consul: { version: 2.1.1 }\n"
+        + """datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }""";
+
+    private const string FromAnsible =
+        "consul: { version: 2.1.1 }\ngossip: true\ndeploy: { ansible_inventory: ansible/hosts.ini }\n"
+        + "datacenters: { dc1: { servers: { hosts_from: { file: hosts.json, group: consul } } } }";
+
+    private const string Hosts =
+        "[consul]\ns1 ansible_host=10.0.0.1\ns2 ansible_host=10.0.0.2\ns3 ansible_host=10.0.0.3\n";
+
+    private readonly ScratchDirectory _repository = new();
+
+    public void Dispose() => _repository.Dispose();
+
+    [ConditionalTheory("git", "ansible-inventory")]
+    [InlineData("ansible/hosts.ini", Hosts + "s4 ansible_host=10.0.0.4\ns5 ansible_host=10.0.0.5\n")]
+    [InlineData("ansible/host_vars/s1.yml", "ansible_host: 10.0.0.9\n")]
+    [InlineData("ansible/group_vars/all/main.yml", "ntp: pool\n")]
+    public void a_changed_ansible_inventory_needs_a_new_export(string path, string text)
+    {
+        _repository.Write("inventory.yml", FromAnsible);
+        _repository.Write("ansible/hosts.ini", Hosts);
+        Consulgen(0, "prepare --no-secrets");
+        Commit();
+        _repository.Write("ansible/site.yml", "[]\n");
+        Assert.StartsWith("No change", Consulgen(0, "check --base HEAD --fail-on warning"));
+
+        _repository.Write(path, text);
+
+        var report = Consulgen(1, "check --base HEAD --fail-on warning");
+        Assert.StartsWith($"Not checked: Export the hosts again after the change of {path}.", report);
+        var export = File.ReadAllText(_repository["hosts.json"]);
+        Consulgen(0, Regex.Match(report, "Run `consulgen ([^`]*)`").Groups[1].Value);
+        var isExported = File.ReadAllText(_repository["hosts.json"]) != export;
+        Assert.Equal(!isExported, Consulgen(0, "check --base HEAD").Contains("Export the hosts again"));
+        Assert.False(Directory.Exists(_repository["secrets"]));
+    }
+
+    [ConditionalFact("git")]
+    public void without_arguments_it_checks_each_inventory_that_a_bundle_names()
+    {
+        WriteTwoClusters("production.yml");
+
+        File.AppendAllText(_repository["production.yml"], "\nagent: { bind_adr: x }");
+        Assert.Matches("^Blocked: .*`production.yml`", Consulgen(1, "check --base HEAD"));
+        Assert.Matches("^Blocked: .*`production.yml`", Consulgen(1, "check"));
+
+        File.Delete(_repository["production.yml"]);
+        Directory.Delete(_repository["output/production"], recursive: true);
+        Assert.StartsWith("Warning: The inventory was deleted", Consulgen(0, "check --base HEAD"));
+    }
+
+    [ConditionalFact("git")]
+    public void it_names_a_bundle_whose_inventory_it_does_not_find()
+    {
+        WriteTwoClusters("elsewhere/production.yml");
+
+        Assert.Matches("^Not checked: .*`output/production`", Consulgen(0, "check --base HEAD"));
+        Consulgen(1, "check --base HEAD --fail-on warning");
+        Assert.StartsWith("No change", Consulgen(0, "check inventory.yml --base HEAD"));
+    }
+
+    [Theory]
+    [InlineData("policies: { team: { file: SIDE.hcl } }", "policy team")]
+    [InlineData("policies: { a: { file: new.hcl }, b: { file: old.hcl } }, roles: { ci: { policies: [OWN] } }", "role")]
+    public void rules_in_a_namespace_are_not_checked(string objects, string subject)
+    {
+        _repository.Write("old.hcl", """namespace "default" { key_prefix "team/" { policy = "read" } }""");
+        _repository.Write("new.hcl", """namespace "default" { acl = "write" }""");
+        foreach (var (side, policy) in new[] { ("old", "b"), ("new", "a") })
+        {
+            var acl = objects.Replace("SIDE", side).Replace("OWN", policy);
+            var settings = $"\nagent: {{ license_path: /etc/license }}\ngossip: true\ntls: true\nacl: {{ {acl} }}";
+            _repository.Write($"{side}.yml", "name: prod\n" + Servers.Replace("2.1.1", "2.1.0+ent") + settings);
+        }
+
+        var plan = Tool.Run("plan", _repository["old.yml"], _repository["new.yml"]).Out;
+
+        Assert.StartsWith($"Not checked: Review {subject}", plan);
+        Assert.DoesNotContain("the same effective rights", plan);
+    }
+
+    private void WriteTwoClusters(string second)
+    {
+        _repository.Write("inventory.yml", Servers);
+        _repository.Write(second, Servers.Replace("10.0.", "10.2."));
+        Consulgen(0, $"build inventory.yml {second}");
+        Commit();
+    }
+
+    private void Commit()
+    {
+        string[] commit = ["-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "-qm", "start"];
+        foreach (var arguments in (string[][])[["init", "-q"], ["add", "-A"], commit])
+            Assert.Equal(0, Run.Program("git", arguments, directory: _repository.Path).ExitCode);
+    }
+
+    private string Consulgen(int exitCode, string line)
+    {
+        string[] arguments = [.. Tool.Program.Skip(1), .. line.Split(' ')];
+        var ran = Run.Program(Tool.Program[0], arguments, directory: _repository.Path);
+        Assert.True(ran.ExitCode == exitCode, $"{line}: {ran.ExitCode}\n{ran.Out}{ran.Error}");
+        return ran.Out;
+    }
+}
