@@ -59,7 +59,7 @@ jobs:
         run: |
           sudo env "PATH=$PATH" .ci/install
           sudo apt-get install -y --no-install-recommends faketime libnss3-tools mmdebstrap patroni postgresql \
-            python3-consul2 qemu-user debian-archive-keyring
+            python3-consul2 qemu-user qemu-system-x86 debian-archive-keyring
           micromamba create -y -p "$RUNNER_TEMP/apps" -c conda-forge nomad=1.11.3 vault=2.0.1 traefik=3.7.1
           sudo ln -s "$RUNNER_TEMP"/apps/bin/{nomad,vault,traefik} /usr/local/bin
       - name: Run the labs

@@ -257,6 +257,7 @@ public static class RuleCatalog
         new UiWithoutAcl(),
         new UndeclaredService(),
         new UnitCommandRejected(),
+        new UnitNeedNotCreated(),
         new UnknownAclPolicy(),
         new UnknownAgentKey(),
         new UnknownCaProvider(),

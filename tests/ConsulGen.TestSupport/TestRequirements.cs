@@ -32,6 +32,9 @@ internal enum Needs
     /// <summary>The packages of <c>tests/node</c>, which <c>.ci/install</c> adds.</summary>
     Node,
 
+    /// <summary>systemd's tools, and the units of Debian's packages that <c>.ci/install</c> unpacks.</summary>
+    PackageUnits,
+
     /// <summary>Any of the <see cref="ConsulBinaries"/>.</summary>
     Consul,
 
@@ -64,6 +67,7 @@ internal sealed class TestRequirements(Needs needs, string[] programs)
     private readonly string[] _programs = needs switch
     {
         Needs.LinuxHost or Needs.LinuxHostAsRoot => ["bash", .. programs],
+        Needs.PackageUnits => ["systemd-analyze", "systemctl", "cp", .. programs],
         Needs.Node => ["node", .. programs],
         Needs.Namespaces or Needs.Root => [.. NamespaceTools, .. programs],
         Needs.Systemd => [.. NamespaceTools, Systemd, "mount", "pivot_root", .. programs],
@@ -75,6 +79,8 @@ internal sealed class TestRequirements(Needs needs, string[] programs)
     public static bool RunsSlowTests { get; } = Environment.GetEnvironmentVariable("CONSULGEN_SLOW_TESTS") == "1";
 
     public static string NodeModules { get; } = Repository.PathOf("artifacts/node");
+
+    public static string PackageUnits { get; } = Repository.PathOf("artifacts/package-units");
 
     /// <inheritdoc cref="IDeclaresPrograms.Declared"/>
     public IReadOnlyList<string>? Declared => NeedsRoot || _programs.Contains("chroot") ? null : _programs;
@@ -103,6 +109,7 @@ internal sealed class TestRequirements(Needs needs, string[] programs)
             Needs.Engine when OperatingSystem.IsWindows() => "the engine doesn't run on Windows",
             Needs.Unix or Needs.UnixUser when OperatingSystem.IsWindows() => "this is not Unix",
             Needs.UnixUser when Environment.IsPrivilegedProcess => "root may write everywhere",
+            Needs.PackageUnits when !Directory.Exists(PackageUnits) => "no units of packages: run .ci/install",
             Needs.Node when !Directory.Exists($"{NodeModules}/node_modules") => "no packages of Node: see tests/node",
             Needs.Consul when ConsulBinaries.All.Count == 0 => "no Consul: set CONSUL_BIN or CONSUL_BIN_DIR",
             _ => null,

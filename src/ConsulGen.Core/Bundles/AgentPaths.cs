@@ -13,8 +13,8 @@ internal static partial class AgentPaths
         var directories = new List<HostDirectory>(written.Length + 1);
         foreach (var path in written)
             Add(path, install.User);
-        if (!written.Contains(install.ConfigDir))
-            Add(install.ConfigDir, "root");
+        foreach (var path in OutputDirectories(agent).Prepend(install.ConfigDir).Except(written))
+            Add(path, "root");
         // Parents come first.
         directories.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
         return [.. directories];
@@ -89,7 +89,11 @@ internal static partial class AgentPaths
         return [.. paths];
     }
 
-    /// <summary>The agent's log, PID file and sockets, with the names that Consul gives them.</summary>
+    /// <summary>The directories that a deployment creates for the output of the agent's unit or program.</summary>
+    public static IEnumerable<string> OutputDirectories(Agent agent) =>
+        OutputLog.UsedBy(agent).Where(log => log.GetsDirectory).Select(log => log.Directory);
+
+    /// <summary>The agent's logs, PID file and sockets, with the names that Consul gives them.</summary>
     public static IEnumerable<string> WrittenFiles(Agent agent)
     {
         foreach (var directory in WritableDirectory.UsedBy(agent).Where(d => d.File.Length > 0))
@@ -102,6 +106,9 @@ internal static partial class AgentPaths
                 path += ".log";
             yield return path;
         }
+
+        foreach (var log in OutputLog.UsedBy(agent).Where(log => log.GetsDirectory))
+            yield return log.Path;
     }
 
     [GeneratedRegex(@"^0?[0-7]{3}\z")]

@@ -47,9 +47,11 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
     /// <summary>The unit or supervisor program of an agent. The inventory can replace its template.</summary>
     internal static HostFile CreateUnit(string path, IniFile unit)
     {
-        // A change of these directives needs no restart: they name the host, or only check a file before a start.
+        // A change of these directives needs no restart: they name the host, or only matter before a start.
         var directives = unit
-            .Directives.Where(line => line.Setting?.Key is not ("Description" or "AssertFileNotEmpty"))
+            .Directives.Where(line =>
+                line.Setting?.Key is not ("Description" or "AssertFileNotEmpty" or "RequiresMountsFor")
+            )
             .GroupBy(line => line.Section)
             .SelectMany(section => section.Select(line => line.Written).Prepend($"[{section.Key}]"));
         var lines = string.Join('\n', directives.Prepend(path));

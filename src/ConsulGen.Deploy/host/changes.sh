@@ -22,6 +22,7 @@ apply_changes() {
     keep_old_binary
     archive_old_files
     save_undo_archive
+    configure_selinux
     create_directories
     save_originals
     require_valid_supervisor_file
@@ -125,7 +126,9 @@ move_data() {
         fail "$to already has the data of an agent. Move it away."
     fi
     for name in "${CONSUL_DATA[@]}"; do
-        if [[ -e $root$from/$name ]]; then mv -T "$root$from/$name" "$root$to/$name"; fi
+        [[ -e $root$from/$name ]] || continue
+        mv -T "$root$from/$name" "$root$to/$name"
+        restore_labels "$to/$name"
     done
 }
 
@@ -181,6 +184,7 @@ write_changed_files() {
     for path in "${changed_files[@]}"; do
         if [[ ${kind_of[$path]} == link ]]; then ln -sfn "${source_of[$path]}" "$root$path"; fi
     done
+    label_new_files "${changed_files[@]}"
     sync_paths "${changed_files[@]}" "${removed_files[@]}" "$data_dir"
 }
 
@@ -200,7 +204,6 @@ start_stale_units() {
     if [[ ${stale_units[$service.service]-} ]]; then enable_service; fi
     # Skip systemd's reload where possible. On a host with many units, it takes longer than Consul's.
     if [[ $action != reload ]] || ! changes_only_config_dir; then reload_systemd; fi
-    configure_selinux apply
     while read -r name _; do
         if [[ $name && ${stale_units[$name]-} ]] && ! is_proxy_unit "$name"; then
             start_extra_unit "$name" || fail_change "$(describe_unit_failure "$name")"

@@ -65,7 +65,7 @@ compare_host() {
     if restarts_dnsmasq; then compare_dnsmasq_bridges; fi
     compare_proxies
     compare_sites
-    configure_selinux check
+    compare_selinux
     compare_record
     compare_agent_data
 }

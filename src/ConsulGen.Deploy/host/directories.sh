@@ -98,6 +98,7 @@ create_directory() {
             fail "cannot create $path safely, because other users can write to $untrusted. Create it yourself."
     elif [[ ! -d $root$path ]]; then
         (umask 022 && install -d -m "$mode" "$root$path") || fail "cannot create $path"
+        restore_labels "$path"
     fi
     # A linked data_dir never counts as different, but the agent must own its target. So a trusted link goes on too.
     directory_differs "$path" || [[ -L $root$path && ! $untrusted ]] || return 0

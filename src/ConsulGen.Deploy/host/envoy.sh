@@ -38,7 +38,7 @@ read_admin_page() {
     local request="GET $path HTTP/1.1"$'\r\nHost: localhost\r\nConnection: close\r\n\r\n'
     # shellcheck disable=SC2016 # The shell that `timeout` starts expands these arguments.
     local send='exec 4<>"/dev/tcp/127.0.0.1/$1" && printf %s "$2" >&4 && exec cat <&4'
-    read_http_body < <(exec timeout 5 bash -c "$send" bash "$admin_port" "$request" 2>/dev/null 3>&- 9>&-)
+    read_http_body < <(exec timeout 5 bash --norc -c "$send" bash "$admin_port" "$request" 2>/dev/null 3>&- 9>&-)
 }
 
 # Succeeds if a process of this systemd unit listens on the port.

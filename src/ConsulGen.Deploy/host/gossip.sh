@@ -9,7 +9,7 @@ report_blocked_gossip() {
     [[ $process && -f $host_dir/gossip.peer ]] || return 0
     read -r address port <"$host_dir/gossip.peer"
     # shellcheck disable=SC2016 # Another shell expands it.
-    if timeout 5 bash -c ': <>"/dev/tcp/$0/$1"' "$address" "$port" 2>/dev/null; then return; fi
+    if timeout 5 bash --norc -c ': <>"/dev/tcp/$0/$1"' "$address" "$port" 2>/dev/null; then return; fi
     route=$(ip route get "$address" 2>/dev/null) || true
     # A route looks like "10.0.0.1 dev eth0 src 10.0.0.7 uid 0".
     if [[ $route =~ \ src\ ([^ ]+) ]]; then source_address=${BASH_REMATCH[1]}; fi

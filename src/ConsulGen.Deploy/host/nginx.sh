@@ -26,15 +26,6 @@ reload_or_start_nginx() {
     if systemctl is-active --quiet nginx; then reload_proxy nginx; else restart_proxy nginx; fi
 }
 
-# Prints one line for each of the team's files that a site names, and that the host lacks.
-list_missing_team_files() {
-    local key path
-    [[ ! $root ]] || return 0
-    while read -r key path; do
-        if [[ $path && ! -f $path ]]; then echo "$path, which $key names. ConsulGen doesn't create it."; fi
-    done <<<"${conf[team_file]-}"
-}
-
 # Ends the script unless nginx can load our files beside the others.
 validate_nginx() {
     local path output
@@ -85,7 +76,7 @@ require_readable_password_files() {
         setpriv --reuid "$nginx_user" --regid "$(id -g "$nginx_user")" --init-groups test -r "$path" ||
             fail "nginx's user $nginx_user can't read $path. Nothing was changed.
 Run: chgrp $(id -gn "$nginx_user") $path && chmod g+r $path"
-    done <<<"${conf[team_file]-}"
+    done <<<"${conf[team_path]-}"
 }
 
 is_our_nginx_file() {

@@ -50,5 +50,7 @@ remove_file_and_restore_original() {
     if [[ $subcommand != remove && ${path%/*} == "$config_dir" && $path == *.@(hcl|json) ]]; then
         return
     fi
-    if [[ -e $original || -L $original ]]; then mv "$original" "$root$path"; fi
+    [[ -e $original || -L $original ]] || return 0
+    mv "$original" "$root$path"
+    restore_labels "$path"
 }

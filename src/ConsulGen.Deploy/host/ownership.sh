@@ -41,7 +41,7 @@ compare_owner() {
     add_problem "the agent's data and logs go to ${conf[user]}:${conf[group]}" restart
 }
 
-# Prints the directories that the agent writes to.
+# Prints the directories that the agent, or its service manager, writes to.
 list_written_directories() {
     local path
     while read -r _ _ _ path; do
@@ -66,10 +66,10 @@ check_directories() {
     [[ ! $is_takeover && ! $is_occupied ]] || return 0
     while IFS= read -r path; do # Parents come first.
         find_other_use "$path" evidence
-        if [[ $evidence ]]; then
-            refuse_unusable_directory "$path" "$evidence"
-            kind_of[$path]=foreign
-        fi
+        if [[ $evidence ]]; then kind_of[$path]=foreign; fi
+        # Only root writes to the directory of a unit's output.
+        [[ ${conf[directory]}$'\n' == *" ${conf[user]} ${conf[group]} $path"$'\n'* ]] || continue
+        if [[ $evidence ]]; then refuse_unusable_directory "$path" "$evidence"; fi
         refuse_unreachable_directory "$path"
     done < <(list_written_directories)
 }
@@ -198,7 +198,8 @@ agent_has_access() {
         if [[ $gid != 0 ]]; then groups+=,$gid; fi
     done
     local as_agent=(setpriv --reuid "${owner%:*}" --regid "${owner#*:}" --groups "$groups")
-    (cd "$root$directory" && "${as_agent[@]}" "$BASH" -c "test $operator .")
+    # Without --norc, a bash that sshd has started reads root's .bashrc, which the agent's user can't open.
+    (cd "$root$directory" && "${as_agent[@]}" "$BASH" --norc -c "test $operator .")
 }
 
 # Gives the agent's data and logs to its new owner. The agent must be stopped.

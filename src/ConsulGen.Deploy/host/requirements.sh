@@ -23,7 +23,9 @@ list_missing_requirements() {
     fi
     list_missing_units
     list_wrong_os_family
-    list_missing_team_files
+    list_missing_team_paths
+    list_missing_team_groups
+    list_missing_for_selinux
     list_wrong_envoy_version
     if [[ ${conf[install]-} == external && ! $root && ! -e $binary ]]; then
         echo "$binary. Install Consul $version, because the inventory has consul.install: external."
@@ -67,6 +69,25 @@ list_missing_units() {
         fi
     done <<<"${conf[extra_unit]-}"
 } 2>/dev/null
+
+# Lists the files and directories that the inventory names, and that the team provides.
+list_missing_team_paths() {
+    local key path
+    [[ ! $root ]] || return 0
+    while read -r key path; do
+        if [[ $path && ! -e $path ]]; then echo "$path, which $key names. ConsulGen doesn't create it."; fi
+    done <<<"${conf[team_path]-}"
+}
+
+list_missing_team_groups() {
+    local key group
+    [[ ! $root ]] || return 0
+    while read -r key group; do
+        if [[ $group ]] && ! getent group -- "$group" >/dev/null; then
+            echo "the group $group, which $key names. ConsulGen doesn't create it."
+        fi
+    done <<<"${conf[team_group]-}"
+}
 
 # The paths of some files differ between Debian and Red Hat. An unknown distribution passes.
 list_wrong_os_family() {

@@ -71,7 +71,7 @@ run_service_command() {
     read_settings "$old_record_file" recorded
     command=${conf[$key]-${recorded[$key]-}}
     # A daemon must not inherit our umask, our session, the caller's stderr (3) or our lock (9).
-    (umask 022 && cd / && setsid -w timeout 120 bash -c "$command") </dev/null 3>&- 9<&-
+    (umask 022 && cd / && setsid -w timeout 120 bash --norc -c "$command") </dev/null 3>&- 9<&-
 }
 
 # Runs the user's stop command, and waits for the agent to exit. The command may return or fail before that.

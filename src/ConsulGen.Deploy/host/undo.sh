@@ -162,5 +162,6 @@ extract_old_files() {
     for i in "${!names[@]}"; do
         mv -fT "${staged_files[i]}" "$root${names[i]#.}" || return
     done
+    restore_labels "${names[@]#.}"
     sync_paths "${names[@]#.}"
 }

@@ -204,13 +204,14 @@ public class InstallTests
             """
             lb1: /etc/nginx/nginx.conf doesn't include /etc/nginx/modules-enabled/90-consul-stream.conf.
             lb1: nginx lacks its stream module.
-            manual For SELinux, run `semanage port -m -t http_port_t -p tcp 8500`.
-            problem SELinux needs `setsebool -P httpd_can_network_connect on`
-            problem SELinux needs `semanage port -a -t http_port_t -p tcp 8600`
-            problem SELinux needs `semanage port -a -t http_port_t -p udp 8600`
+            lb1: lacks semanage, which opens ports in SELinux. Install the package policycoreutils-python-utils.
+            problem SELinux needs the boolean httpd_can_network_connect
+            problem SELinux needs a module that allows httpd_t name_bind on tcp ports of other_port_t
+            problem SELinux needs the type http_port_t for tcp port 8600
+            problem SELinux needs the type http_port_t for udp port 8600
             summary 4 files changed, nginx started
-            manual For SELinux, run `semanage port -m -t http_port_t -p tcp 8500`.
             summary nothing to do
+            (optional consulgen (allow httpd_t other_port_t (tcp_socket (name_bind))))
 
             """,
             said

@@ -38,6 +38,9 @@ internal sealed class RejoinModel(Agent agent, HttpApi api) : ITemplateModel
 
     public string Script => $"{agent.ScriptDir}/{Unit}-rejoin";
 
+    /// <inheritdoc cref="RequiredMounts"/>
+    public IEnumerable<string> Mounts => RequiredMounts.ListFor(agent, agent.ScriptDir);
+
     public bool IsPool => agent.Pool is not null;
 
     /// <inheritdoc cref="Pool.ReusesNames"/>

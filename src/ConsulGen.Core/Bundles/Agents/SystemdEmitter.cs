@@ -51,6 +51,16 @@ internal sealed class SystemdModel(Agent agent) : ITemplateModel
 
     public string Group => agent.Install.Group;
 
+    /// <inheritdoc cref="UnitNeed.FindSocketGroup"/>
+    public string? SocketGroup => UnitNeed.FindSocketGroup(agent)?.Name;
+
+    /// <inheritdoc cref="RequiredMounts"/>
+    public IEnumerable<string> Mounts =>
+        RequiredMounts.ListFor(
+            agent,
+            [.. _writtenDirectories, .. TemporaryDirectories, .. AgentPaths.OutputDirectories(agent)]
+        );
+
     public string Binary => agent.Install.Binary;
 
     public string ConfigDir => agent.Install.ConfigDir;

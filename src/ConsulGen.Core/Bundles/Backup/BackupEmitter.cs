@@ -51,6 +51,10 @@ internal sealed class BackupModel(Agent agent, Backup backup, HttpApi api) : ITe
 
     public string Dir => backup.Dir;
 
+    /// <inheritdoc cref="RequiredMounts"/>
+    public IEnumerable<string> Mounts =>
+        RequiredMounts.ListFor(agent, agent.ScriptDir, Dir, TextfileDir, RequiredMounts.ParentOf(backup.TokenFile));
+
     public int Keep => backup.Keep;
 
     public bool OnEveryServer => backup.OnEveryServer;

@@ -25,6 +25,9 @@ internal sealed class EnvoyModel(Agent agent, App app) : ITemplateModel
 
     public string EnvironmentFile => app.DirectoryOn(agent) + "/consul.env";
 
+    /// <inheritdoc cref="RequiredMounts"/>
+    public IEnumerable<string> Mounts => RequiredMounts.List(RequiredMounts.ParentOf(Binary), app.DirectoryOn(agent));
+
     public string ProxyId => app.Settings.Text("proxy_id")!;
 
     public int AdminPort => app.Settings.Number("admin_port") ?? 0;

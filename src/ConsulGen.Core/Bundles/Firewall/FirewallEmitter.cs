@@ -27,13 +27,15 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
         if (host is LoadBalancer)
             hosts = [.. topology.Managed.MachineOf(host).LoadBalancers.Where(b => b.Firewall?.Tool == tool)];
         var unit = new FirewallUnit(host);
+        var protectedUnit = host is LoadBalancer balancer ? balancer.Kind.Unit : host.Unit;
         var model = new FirewallUnitModel(
             string.Join(" and ", hosts.Select(h => $"{h.Name} of {h.Datacenter}")),
             unit.Name,
-            unit.Unit,
+            protectedUnit,
             unit.Service ?? (tool == FirewallTool.Firewalld ? "firewalld" : "ufw"),
             Describe(host).RulesFile,
-            unit.Script
+            unit.Script,
+            IsShared: protectedUnit == BalancerSoftware.Nginx.Unit
         );
         var rules = topology.GetOrCreate(t => new FirewallRules(t)).Render(tool, hosts, model);
         yield return new HostFile(model.RulesFile, rules, tool == FirewallTool.Ufw ? "0755" : "0644")
@@ -56,8 +58,11 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
             yield return new HostFile(unit.Script!, script, "0755");
         }
 
-        if (host is Agent { Install.Systemd: true })
-            yield return Render($"{unit.UnitDir}/{unit.Unit}.service.d/consulgen-firewall.conf", "firewall-check.conf");
+        if (host is not Agent { Install.Systemd: false })
+        {
+            var path = $"{unit.UnitDir}/{protectedUnit}.service.d/consulgen-firewall.conf";
+            yield return Render(path, "firewall-check.conf");
+        }
 
         HostFile Render(string path, string name) =>
             new(path, topology.TemplatesFor(hosts[0]).Render(name, Systemd.Argument, model));
@@ -84,13 +89,15 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
 /// <param name="Unit">The service that the firewall protects.</param>
 /// <param name="Service">The service that loads the rules at boot.</param>
 /// <param name="Script">See <see cref="FirewallUnit.Script"/>.</param>
+/// <param name="IsShared">Whether the service has other work too, so that a failed firewall must not stop it.</param>
 internal sealed record FirewallUnitModel(
     string Hosts,
     string Name,
     string Unit,
     string Service,
     string RulesFile,
-    string? Script
+    string? Script,
+    bool IsShared
 ) : ITemplateModel;
 
 /// <param name="Name">The name of the policy.</param>

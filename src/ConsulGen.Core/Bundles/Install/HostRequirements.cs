@@ -20,6 +20,20 @@ internal static class HostRequirements
             yield return ("program", program);
         if (RunsEnvoy(agent) && EnvoyVersions.For(agent!.Version) is { } envoy)
             yield return ("envoy", $"{envoy.Oldest} {envoy.Newest}");
+        // An answer that is too long for UDP needs TCP. Of the resolvers, SELinux denies that only to dnsmasq.
+        if (agent?.Resolver == DnsResolver.Dnsmasq && DnsService.FromAgent(agent) is { } dns)
+            yield return ("selinux_port", $"dnsmasq_t name_connect tcp {dns.Port} dns_port_t");
+    }
+
+    /// <summary>The directories and groups that the agent's unit needs, and that the team provides.</summary>
+    public static IEnumerable<(string Name, string? Value)> ListUnitNeeds(Agent agent)
+    {
+        var socketGroup = agent.Install.Systemd ? UnitNeed.FindSocketGroup(agent) : null;
+        return UnitNeed
+            .ListFor(agent)
+            .Append(socketGroup)
+            .OfType<UnitNeed>()
+            .Select(need => (need.IsGroup ? "team_group" : "team_path", (string?)$"{need.Key} {need.Name}"));
     }
 
     public static bool RunsEnvoy(Agent? agent) => agent?.Apps.Any(app => app.Preset == AppPreset.Envoy) is true;

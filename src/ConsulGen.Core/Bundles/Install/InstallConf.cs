@@ -209,6 +209,8 @@ internal static class InstallConf
                 Set(Directories, "directory", $"{mode} {owner} {group} {path}");
             foreach (var path in AgentPaths.WrittenFiles(agent))
                 Set(Directories, "agent_file", path);
+            foreach (var (name, value) in HostRequirements.ListUnitNeeds(agent))
+                Set(Directories, name, value);
             RequiredFiles = [.. AgentFiles.RequiredFiles(agent).Select(f => f.Path)];
         }
 

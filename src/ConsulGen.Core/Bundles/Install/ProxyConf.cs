@@ -45,7 +45,7 @@ internal static class ProxyConf
         foreach (var listener in balancer.Listeners)
             foreach (var protocol in balancer.AnswersUdp(listener) ? (string[])["tcp", "udp"] : ["tcp"])
             {
-                yield return ("selinux_port", balancer.Kind.NeedsSelinuxPorts ? $"{protocol} {listener.Port}" : null);
+                yield return ("selinux_port", balancer.Kind.NeedsSelinuxPorts ? Bind(protocol, listener.Port) : null);
                 foreach (var address in listener.Binds)
                     yield return ("binds", $"{protocol} {address} {listener.Port}");
             }
@@ -61,15 +61,22 @@ internal static class ProxyConf
         foreach (var port in site.Ports)
         {
             yield return ("binds", $"tcp {(Address.IsIPv6(host.Address) ? "::" : "0.0.0.0")} {port}");
-            yield return ("selinux_port", $"tcp {port}");
+            yield return ("selinux_port", Bind("tcp", port));
         }
 
+        if (upstream.Endpoints[0].StartsWith("unix:", StringComparison.Ordinal))
+            yield return ("selinux_denies", "for nginx to use the agent's socket. Set `addresses.http` to 127.0.0.1.");
+
         foreach (var (key, path) in site.TeamFiles.Where(own => !files.Exists(file => file.Path == own.Path)))
-            yield return ("team_file", $"site.{key} {path}");
+            yield return ("team_path", $"site.{key} {path}");
         var ca = SiteUpstream.GetCaPath(host);
         if (!upstream.HasTls || files.Exists(file => file.Path == ca))
             yield break;
         var effect = host is LoadBalancer ? "reload" : ExtraUnit.Nginx.Name;
         yield return ("secret_file", $"0644 root root {effect} {ca}");
     }
+
+    /// <summary>Each policy lets nginx listen on the standard ports of HTTP, so they need no line.</summary>
+    private static string? Bind(string protocol, long port) =>
+        (protocol, port) is ("tcp", 80 or 443) ? null : $"httpd_t name_bind {protocol} {port} http_port_t";
 }

@@ -16,7 +16,9 @@ internal sealed class PoolEmitter : IAgentEmitter
         var unit = agent.Install.Unit;
         var units = agent.Install.UnitDir;
         var script = agent.ScriptDir + "/consul-pool";
-        var model = new PoolModel(agent.Name, unit, script, agent.Tls.GetsCertificate);
+        var directories = AgentPaths.Directories(agent).Select(directory => directory.Path);
+        var mounts = RequiredMounts.ListFor(agent, [agent.ScriptDir, .. directories]);
+        var model = new PoolModel(agent.Name, unit, script, agent.Tls.GetsCertificate, mounts);
         yield return new HostFile(script, ScriptText.Load("consul_pool.py"), "0755", "root", "root");
         foreach (var gate in (string[])["ready", "retire"])
             yield return new HostFile(
@@ -38,4 +40,11 @@ internal sealed class PoolEmitter : IAgentEmitter
 /// <param name="Unit">The agent's service.</param>
 /// <param name="Script">The path of <c>consul-pool</c>.</param>
 /// <param name="RequestsCertificate">Whether the agent uses <c>auto_encrypt</c>.</param>
-internal sealed record PoolModel(string Name, string Unit, string Script, bool RequestsCertificate) : ITemplateModel;
+/// <param name="Mounts">See <see cref="RequiredMounts"/>.</param>
+internal sealed record PoolModel(
+    string Name,
+    string Unit,
+    string Script,
+    bool RequestsCertificate,
+    IEnumerable<string> Mounts
+) : ITemplateModel;

@@ -78,8 +78,20 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
                 resolver == DnsResolver.SystemdResolved ? $"{unit}-dns" : resolver.ToWord(),
                 $"Makes {resolver.ToWord()} send the queries for Consul's domain to the agent, "
                     + "**for the whole machine**."
+                    + DescribeTuning(resolver)
             );
     }
+
+    /// <summary>Settings that affect all zones, so that the team must decide (tried with unbound 1.26).</summary>
+    private static string DescribeTuning(DnsResolver resolver) =>
+        resolver switch
+        {
+            DnsResolver.Unbound => " Since Debian 13, it cuts long answers, and gives up early on a paused agent. To "
+                + "prevent that for all zones, set `max-udp-size: 4096` and `infra-cache-min-rtt: 400` yourself.",
+            DnsResolver.Dnsmasq => " If a caller such as HAProxy needs long answers over UDP, set "
+                + "`edns-packet-max=4096` yourself. That affects all zones.",
+            _ => "",
+        };
 
     private static IEnumerable<(string Name, string Purpose)> ListFor(LoadBalancer balancer)
     {

@@ -14,7 +14,7 @@ public static partial class Systemd
         + "NoExecPaths ReadOnlyPaths ReadWritePaths RuntimeDirectory StateDirectory TemporaryFileSystem "
         + "After Also AssertFileNotEmpty Before BindsTo Conflicts OnFailure OnSuccess PartOf RequiredBy Requires "
         + "RequiresMountsFor Requisite UpheldBy Upholds WantedBy Wants WantsMountsFor "
-        + "Environment EnvironmentFile ExecCondition ExecStartPost ExecStartPre ExecStopPost"
+        + "Environment EnvironmentFile ExecCondition ExecStartPost ExecStartPre ExecStopPost SupplementaryGroups"
     )
         .Split(' ')
         .ToFrozenSet();

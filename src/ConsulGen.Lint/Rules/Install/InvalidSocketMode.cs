@@ -18,6 +18,13 @@ internal sealed class InvalidSocketMode : ConfigRule
                 "`unix_sockets.group` is a name, but must be the number of a group. Consul refuses to start.",
                 "Use the number that `getent group NAME` shows, in quotes."
             );
+        if (FindLiteral(agent, "user") is { } user && IsOtherUser(agent, user.Text))
+            report(
+                agent.SpanOf(user),
+                $"Consul runs as `{agent.Install.User}`, and so can't give its sockets to another user. It refuses to "
+                    + $"start.",
+                "Remove `unix_sockets.user`, and open the sockets with `group` and `mode`."
+            );
         if (FindLiteral(agent, "mode") is { } mode && !mode.Text.All(IsOctalDigit))
             report(
                 agent.SpanOf(mode),
@@ -29,6 +36,13 @@ internal sealed class InvalidSocketMode : ConfigRule
 
     private static ScalarValue? FindLiteral(Agent agent, string key) =>
         agent.Config.Map("unix_sockets")[key] is ScalarValue { HasPlaceholders: false } value ? value : null;
+
+    /// <summary>A number can be the ID of the agent's own user.</summary>
+    private static bool IsOtherUser(Agent agent, string user) =>
+        agent.Install.User != "root"
+        && agent.Install.User != user
+        && !user.All(char.IsAsciiDigit)
+        && agent.Systemd.At("Service", "AmbientCapabilities") is null;
 
     private static bool IsOctalDigit(char c) => c is >= '0' and <= '7';
 }

@@ -38,22 +38,14 @@ internal sealed class RootFileWritableByAgent : LintRule
     private static IEnumerable<RootFile> FilesOfSystemd(Agent agent)
     {
         yield return new("The systemd unit", agent.Install.UnitDir, agent.Install.Source["unit_dir"], BecomeRoot);
-        // systemd opens these files as root.
-        foreach (var key in new[] { "StandardOutput", "StandardError" })
-        {
-            if (agent.Systemd.At("Service", key) is not ScalarValue output)
-                continue;
-            if (output.Text.Split(':', 2) is ["file" or "append" or "truncate", var path])
-                yield return new($"The unit's `{key}`", path, output, OverwriteFiles);
-        }
+        foreach (var log in OutputLog.UsedBy(agent))
+            yield return new($"The unit's `{log.Key}`", log.Path, log.Source, OverwriteFiles);
     }
 
     private static IEnumerable<RootFile> FilesOfSupervisor(Agent agent)
     {
         yield return new("supervisor's configuration", agent.SupervisorFile, agent.Supervisor["conf_dir"], BecomeRoot);
-        // supervisord writes these files as root.
-        foreach (var key in new[] { "stdout_logfile", "stderr_logfile" })
-            if (agent.Supervisor[key] is ScalarValue log)
-                yield return new($"supervisor's `{key}`", log.Text, log, OverwriteFiles);
+        foreach (var log in OutputLog.UsedBy(agent))
+            yield return new($"supervisor's `{log.Key}`", log.Path, log.Source, OverwriteFiles);
     }
 }

@@ -4,6 +4,7 @@
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, log_file: /var/log/consul/, log_rotate_max_files: 7 }
 environment: { GOMAXPROCS: 4, GREETING: 'say "100%" to $USER\', NO_PROXY: "localhost,127.0.0.1", REMOVED: x }
+lint: { ignore: { unit-need-not-created: "The hosts have these directories." } }
 datacenters:
   dc1:
     environment: { REMOVED: null, VERSION: 1.10 }

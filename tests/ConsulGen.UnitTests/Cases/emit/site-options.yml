@@ -1,5 +1,5 @@
 # Each option of a site, and each way to reach the agents: HTTPS of other hosts, HTTPS on the host, and a Unix socket.
-# snapshot: */zz-* */install.conf#nginx|site|binds|selinux|team_file|openssl|nginx.*ca.pem README.md#Serves|openssl|^Open
+# snapshot: */zz-* */install.conf#nginx|site|binds|selinux|team_path|openssl|nginx.*ca.pem README.md#Serves|openssl|^Open
 # snapshot: */api/*/consul.hcl#^ui|^node_name */secure/*/consul.hcl#^ui|^node_name
 consul: { version: 1.21.4 }
 tls: { https: true }
