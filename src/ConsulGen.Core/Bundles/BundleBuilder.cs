@@ -106,8 +106,7 @@ public static class BundleBuilder
             return Render(agent, _ => true);
         var files = Render(agent, emitter => emitter is not ICachedEmitter);
         var cached = topology.Alike.Share(agent, any => Render(any, emitter => emitter is ICachedEmitter));
-        foreach (var file in cached)
-            files.Add(file with { Content = file.Content.Replace(AlikeAgents.AnyName, agent.Name) });
+        files.AddRange(cached);
         return files;
 
         List<HostFile> Render(Agent target, Func<object, bool> includes) =>

@@ -33,13 +33,13 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
     /// </summary>
     public string? Directives { get; private init; }
 
-    /// <summary>The hash of <see cref="Directives"/>.</summary>
-    public string? UnitHash { get; private init; }
+    /// <summary>The hash of <see cref="Directives"/>. Only exports need it, and it loads OpenSSL.</summary>
+    public string? UnitHash => Directives is null ? null : new Content(Directives).Hash;
 
     /// <summary>The effect of replacing a file. Null stands for a file that doesn't exist.</summary>
     public static FileEffect FindEffect(HostFile? old, HostFile? next)
     {
-        if (old == next || (old?.UnitHash is not null && old.UnitHash == next?.UnitHash))
+        if (old == next || (old?.Directives is not null && old.Directives == next?.Directives))
             return FileEffect.None;
         return (next ?? old)!.Effect;
     }
@@ -47,7 +47,7 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
     /// <summary>The unit or supervisor program of an agent. The inventory can replace its template.</summary>
     internal static HostFile CreateUnit(string path, IniFile unit)
     {
-        // A change of these directives needs no restart: they name the host, or only matter before a start.
+        // A change of these directives needs no restart: they describe the unit, or only matter before a start.
         var directives = unit
             .Directives.Where(line =>
                 line.Setting?.Key is not ("Description" or "AssertFileNotEmpty" or "RequiresMountsFor")
@@ -55,12 +55,7 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
             .GroupBy(line => line.Section)
             .SelectMany(section => section.Select(line => line.Written).Prepend($"[{section.Key}]"));
         var lines = string.Join('\n', directives.Prepend(path));
-        return new HostFile(path, unit.ToString())
-        {
-            Effect = FileEffect.Restart,
-            Directives = lines,
-            UnitHash = new Content(lines).Hash,
-        };
+        return new HostFile(path, unit.ToString()) { Effect = FileEffect.Restart, Directives = lines };
     }
 }
 

@@ -34,8 +34,8 @@ internal interface IHostEmitter : IFileEmitter
 }
 
 /// <summary>
-/// Marks an emitter that runs once for each group of <see cref="AlikeAgents"/>, with a placeholder as the agent's name.
-/// Its files must not depend on the agent's address, and must contain the name only as it is.
+/// Marks an emitter that runs once for each group of <see cref="AlikeAgents"/>. With the built-in templates, its files
+/// must not depend on the agent's name or address.
 /// </summary>
 internal interface ICachedEmitter;
 

@@ -22,17 +22,6 @@ public sealed class Content : IEquatable<Content>
 
     public string Text => Encoding.UTF8.GetString(Bytes);
 
-    /// <summary>Returns the same object if it doesn't contain the text.</summary>
-    public Content Replace(string text, string other)
-    {
-        var old = Encoding.UTF8.GetBytes(text);
-        var next = Encoding.UTF8.GetBytes(other);
-        var content = this;
-        for (var at = Bytes.LastIndexOf(old); at >= 0; at = Bytes[..at].LastIndexOf(old))
-            content = new Content((byte[])[.. content.Bytes[..at], .. next, .. content.Bytes[(at + old.Length)..]]);
-        return content;
-    }
-
     /// <summary>The SHA-256 in lower-case hex.</summary>
     public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 

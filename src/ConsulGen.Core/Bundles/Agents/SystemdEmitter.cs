@@ -43,6 +43,8 @@ internal sealed class SystemdModel(Agent agent) : ITemplateModel
 
     public string NodeName => agent.Name;
 
+    public string Unit => agent.Install.Unit;
+
     public string Role => agent.Role.Name;
 
     public string Datacenter => agent.Datacenter;

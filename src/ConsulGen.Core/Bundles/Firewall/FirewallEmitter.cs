@@ -113,8 +113,6 @@ internal sealed record FirewalldScriptModel(string Name) : ITemplateModel
 /// </summary>
 internal sealed class FirewallRules(Topology topology)
 {
-    private static readonly string HostsMark = ForbiddenCharacters.Mark.ToString();
-
     private readonly Connections _connections = Connections.ForTopology(topology);
     private readonly ConcurrentDictionary<Rules, string> _texts = [];
 
@@ -130,7 +128,10 @@ internal sealed class FirewallRules(Topology topology)
         var rules = new Rules(tool, unit.Name, new OpenPortList([.. openPorts]));
         var templates = topology.TemplatesFor(hosts[0]);
         var canShare = peers.Count == 0 && !templates.IsReplaced(TemplateOf(tool));
-        return canShare ? RenderShared(templates, rules, unit.Hosts) : RenderRules(templates, rules, unit.Hosts, peers);
+        // Only a template from the inventory can use the names of the hosts.
+        return canShare
+            ? _texts.GetOrAdd(rules, _ => RenderRules(templates, rules, hostNames: "", peers))
+            : RenderRules(templates, rules, unit.Hosts, peers);
     }
 
     private static string RenderRules(TemplateSet templates, Rules rules, string hostNames, List<string> peers)
@@ -143,13 +144,6 @@ internal sealed class FirewallRules(Topology topology)
         };
         var model = new FirewallModel(hostNames, rules.Name, rules.Open.Ports, peers);
         return templates.Render(TemplateOf(rules.Tool), escape, model);
-    }
-
-    /// <summary>Renders equal rules once, with a mark in place of the hosts' names.</summary>
-    private string RenderShared(TemplateSet templates, Rules rules, string hostNames)
-    {
-        var text = _texts.GetOrAdd(rules, _ => RenderRules(templates, rules, HostsMark, peers: []));
-        return text.Replace(HostsMark, hostNames, StringComparison.Ordinal);
     }
 
     private static string TemplateOf(FirewallTool tool) =>

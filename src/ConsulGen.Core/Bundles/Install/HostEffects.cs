@@ -69,7 +69,7 @@ public static class HostEffects
     public static FileEffect CompareTexts(Host host, Topology topology, string path, string old, string next)
     {
         var file = BundleBuilder.PlacedFiles(host, topology).Find(file => file.Path == path);
-        if (file?.UnitHash is not null)
+        if (file?.Directives is not null)
             return HostFile.FindEffect(ReadUnit(old), ReadUnit(next));
         if (host is not Agent agent || !IsConfiguration(agent, path))
             return file?.Effect ?? FileEffect.None;

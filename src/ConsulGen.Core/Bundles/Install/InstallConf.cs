@@ -38,7 +38,7 @@ internal static class InstallConf
         // An agent opens its API last, so that port shows that it has started. Without one, use the gossip port.
         Set(text, "listens", api?.Port ?? $"{agent.Ports.SerfLan.Number}");
         Set(text, "restart_hash", withHashes ? RestartHash.Compute(agent, topology) : null);
-        var unit = files.Find(f => f.UnitHash is not null);
+        var unit = files.Find(f => f.Directives is not null);
         Set(text, "unit_file", unit?.Path);
         Set(text, "unit_hash", withHashes ? unit?.UnitHash : null);
         Set(text, "backup", files.Exists(f => f.Path == install.BackupScript) ? install.BackupScript : null);
