@@ -105,8 +105,8 @@ internal static class Inputs
     /// <summary>The bundle of an inventory without errors.</summary>
     public static Bundle Build(string yaml, bool vendor = false) => Built(Compile(yaml), vendor);
 
-    public static Bundle Built(Compilation compilation, bool vendor = false) =>
-        compilation.Build(new DeployEmitter(), vendor)
+    public static Bundle Built(Compilation compilation, bool vendor = false, string? output = null) =>
+        compilation.Build(new DeployEmitter(), vendor, output)
         ?? throw new InvalidOperationException(string.Join("\n", compilation.Findings.Select(Show)));
 
     /// <summary>Writes the bundle as <c>apply</c> gives it to the engine. Returns false if there are errors.</summary>

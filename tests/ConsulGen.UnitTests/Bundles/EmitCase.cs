@@ -29,13 +29,14 @@ internal sealed class EmitCase
 
     /// <summary>
     /// Builds the vendored bundle, and returns what one snapshot shows of it. The test fails if the inventory has a
-    /// finding, or if a selector matches nothing.
+    /// finding, or if a selector matches nothing. A comment <c># output: DIRECTORY</c> stands for <c>--output</c>.
     /// </summary>
     public List<ShownFile> SelectFiles(string snapshot)
     {
         var compilation = Inputs.Compile(_inventory, ClusterName);
         Assert.Empty(compilation.Findings.Select(Inputs.Show));
-        List<BundleFile> bundle = [.. Inputs.Built(compilation, vendor: true).Files];
+        var output = Regex.Match(_inventory, "^# output: (.+)$", RegexOptions.Multiline).Groups[1];
+        List<BundleFile> bundle = [.. Inputs.Built(compilation, true, output.Success ? output.Value : null).Files];
 
         var unused = _selectorsBySnapshot[snapshot].ToList();
         List<ShownFile> shown = [];
