@@ -298,6 +298,19 @@ public class ImportProblemTests
     }
 
     [Fact]
+    public void a_program_that_redirects_its_errors_keeps_that_beside_a_log_of_errors()
+    {
+        const string Program = """
+            [program:consul]
+            command=/usr/bin/consul agent -config-dir=/etc/consul.d
+            redirect_stderr=true
+            stderr_logfile=/var/log/consul.err
+            """;
+        var result = Import(("a.hcl", Server), ("consul.conf", Program));
+        Assert.Equal("true", result["oak"].Supervisor.Text("redirect_stderr"));
+    }
+
+    [Fact]
     public void an_address_template_with_a_loop_stays()
     {
         const string Template = "{{ range $i := GetPrivateInterfaces }}{{ attr `address` $i }} {{ end }}";
