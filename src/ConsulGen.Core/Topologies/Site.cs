@@ -53,7 +53,9 @@ public sealed record Site(MapValue Source, SourceSpan Span)
     public IEnumerable<int> Ports => Redirects ? [Port, HttpPort] : [Port];
 
     /// <summary>Whether nginx itself rejects some callers, by their password or their address.</summary>
-    public bool RestrictsCallers => PasswordFile is not null || !Allowed.IsEmpty;
+    public bool RestrictsCallers =>
+        PasswordFile is not null
+        || (!Allowed.IsEmpty && !Allowed.Any(network => network.EndsWith("/0", StringComparison.Ordinal)));
 
     /// <summary>The team's files that nginx reads for it, each with its key.</summary>
     public IEnumerable<(string Key, string Path)> TeamFiles =>

@@ -68,7 +68,7 @@ refuse_taken_ports() {
             if [[ $role == load_balancer ]] && is_socket_of_unit "$socket" "$old_service"; then continue; fi
             [[ $socket =~ \"([^\"]+)\" ]] || true
             fail "${BASH_REMATCH[1]:-another program} already listens on ${protocol^^} port $port. Nothing was changed.
-Stop that program, or choose another port with $(name_port_keys)."
+Stop that program, or choose another port with $(name_port_keys).$(explain_redirect "$port")"
         done < <(ss -Hlnp "--$protocol" "sport = :$port")
     done <<<"${conf[binds]-}"
 }

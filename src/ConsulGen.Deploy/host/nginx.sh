@@ -139,20 +139,23 @@ list_included_files() {
 
 # Prints "INDEX PROTOCOL PORT ADDRESS PARAMETER..." for each `listen` of each server block.
 list_nginx_sockets() {
-    local i socket parameters address port protocol
+    local i socket parameters address ports port protocol
     for i in "${!server_files[@]}"; do
         # Without `listen`, a server has port 80.
         while read -r socket parameters; do
             case $socket in
                 '' | unix:*) continue ;;
-                +([0-9])) address=0.0.0.0 port=$socket ;;
-                *:+([0-9])) address=${socket%:*} port=${socket##*:} ;;
-                *) address=$socket port=80 ;;
+                +([0-9-])) address=0.0.0.0 ports=$socket ;;
+                *:+([0-9-])) address=${socket%:*} ports=${socket##*:} ;;
+                *) address=$socket ports=80 ;;
             esac
             address=${address//[][]/}
             protocol=tcp
             if [[ " $parameters " == *' '@(udp|quic)' '* ]]; then protocol=udp; fi
-            echo "$i $protocol $port ${address/#\*/0.0.0.0} $parameters"
+            # A stream can have a range, such as 5000-5010.
+            for ((port = ${ports%-*}; port <= ${ports#*-}; port++)); do
+                echo "$i $protocol $port ${address/#\*/0.0.0.0} $parameters"
+            done
         done <<<"${server_listens[i]:-80}"
     done
 }
@@ -172,10 +175,16 @@ refuse_nginx_conflicts() {
 compare_nginx_socket() {
     local our_index=$1 port=$2 our_address=$3 our_parameters=$4
     local index address parameters file our_addresses name first_index='' first_file='' has_default='' has_ssl=''
+    local file_with_address=''
     mapfile -t our_addresses < <(list_ip_addresses "$our_address")
     while read -r index _ _ address parameters; do
         file=${server_files[index]}
-        if is_our_nginx_file "$file" || ! do_addresses_overlap "$address" "${our_addresses[@]}"; then continue; fi
+        if is_our_nginx_file "$file"; then continue; fi
+        if [[ $our_address == 0.0.0.0 && $address == :: && $parameters == *ipv6only=off* ]]; then
+            fail "$file has port $port for IPv4 too, through ipv6only=off. Nothing was changed.
+Give it a \`listen\` for each family and restart nginx, or choose another port with $(name_port_keys)."
+        fi
+        do_addresses_overlap "$address" "${our_addresses[@]}" || continue
         if [[ ${server_contexts[our_index]}/${server_contexts[index]} != http/http ]]; then
             fail "$file already has port $port. Nothing was changed. Remove it there, or choose another port with \
 $(name_port_keys). A site can share its port with other sites, but a listener can't."
@@ -183,18 +192,27 @@ $(name_port_keys). A site can share its port with other sites, but a listener ca
             fail "$file listens on $address:$port, so it gets all requests for this address. Nothing was changed.
 Remove the address from its \`listen\`, or choose another port with site.listen."
         elif [[ $address != "$our_address" ]]; then
-            continue # It has another address of this machine for itself.
+            file_with_address=$file
+            continue
+        elif [[ " $parameters " == *' proxy_protocol '* ]]; then
+            fail "$file makes all callers of port $port use the PROXY protocol. Nothing was changed.
+Choose another port with site.listen."
         fi
         for name in ${server_names[our_index]}; do
             [[ ${server_names[index]} != *" $name "* ]] ||
                 fail "$file already serves $name on port $port. Nothing was changed. Remove it there, or change \
-site.server_name. To keep some of its locations, move them to a file in site.include."
+site.server_name. To keep some of its locations, move them to a file in site.include.$(explain_redirect "$port")"
         done
         first_index=${first_index:-$index}
         first_file=${first_file:-$file}
         if [[ " $parameters " == *' ssl '* ]]; then has_ssl=1; fi
         if [[ " $parameters " == *' default'?(_server)' '* ]]; then has_default=$file; fi
     done
+    # Linux lets a new socket have all addresses only after the old one is closed, and a reload closes none.
+    if [[ $file_with_address && ! $first_file ]]; then
+        fail "$file_with_address has port $port on one address, so nginx can't open it on all in a reload. Nothing was \
+changed. Remove the address from its \`listen\` and restart nginx, or choose another port with site.listen."
+    fi
     [[ $first_file ]] || return 0
 
     if [[ $has_ssl && $our_parameters != *' ssl '* ]]; then
@@ -208,6 +226,13 @@ Remove that site, or use site.server_name instead of default_server."
         fail "our site would replace $first_file as the default site of port $port. Nothing was changed.
 nginx reads our file first, so add default_server to the \`listen $port\` of that site."
     fi
+}
+
+# Prints how to do without the port, if a site only has it for its redirect to HTTPS.
+explain_redirect() {
+    local port=$1
+    [[ $port == 80 && ${conf[site]-} && ${conf[site]} != *' 80 '* ]] || return 0
+    echo ' Our site uses port 80 only to redirect its name to HTTPS. Without server_name, it does not.'
 }
 
 # Prints the address at which this machine reaches its sites: the host's own if the machine has it, or else loopback.

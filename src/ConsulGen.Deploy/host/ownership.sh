@@ -58,18 +58,23 @@ list_own_directories() {
 }
 
 # Gives each shared directory the kind "foreign", and fails if the agent can't use one of its directories.
-# A takeover skips this, because the running agent has these directories already.
+# A takeover skips the agent's own directories, because the running agent has them already.
 check_directories() {
     local path evidence
     [[ ${conf[user]-} ]] || return 0
     read_previous_owner
-    [[ ! $is_takeover && ! $is_occupied ]] || return 0
     while IFS= read -r path; do # Parents come first.
+        # Root writes the output of a unit, so an existing directory for that can stay as it is.
+        if [[ ${conf[directory]}$'\n' != *" ${conf[user]} ${conf[group]} $path"$'\n'* ]]; then
+            if [[ -d $root$path ]] && ! is_recorded_directory "$path"; then kind_of[$path]=foreign; fi
+            continue
+        fi
+        [[ ! $is_takeover && ! $is_occupied ]] || continue
         find_other_use "$path" evidence
-        if [[ $evidence ]]; then kind_of[$path]=foreign; fi
-        # Only root writes to the directory of a unit's output.
-        [[ ${conf[directory]}$'\n' == *" ${conf[user]} ${conf[group]} $path"$'\n'* ]] || continue
-        if [[ $evidence ]]; then refuse_unusable_directory "$path" "$evidence"; fi
+        if [[ $evidence ]]; then
+            refuse_unusable_directory "$path" "$evidence"
+            kind_of[$path]=foreign
+        fi
         refuse_unreachable_directory "$path"
     done < <(list_written_directories)
 }

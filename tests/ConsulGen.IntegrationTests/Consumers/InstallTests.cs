@@ -245,6 +245,9 @@ public class InstallTests
             server1: our site would replace /etc/nginx/conf.d/shop.conf as the default site of port 80.
             server1: /etc/nginx/conf.d/shop.conf already serves consul.example.org on port 80.
             server1: /etc/nginx/conf.d/shop.conf listens on 10.79.0.1:80, so it gets all requests for this address.
+            server1: /etc/nginx/conf.d/shop.conf has port 80 on one address, so nginx can't open it on all in a reload.
+            server1: /etc/nginx/conf.d/shop.conf makes all callers of port 80 use the PROXY protocol.
+            server1: /etc/nginx/conf.d/shop.conf has port 80 for IPv4 too, through ipv6only=off.
             consul started
             open 401 8300
             server1: nothing to do

@@ -253,6 +253,22 @@ public sealed class InstallReportTests : IDisposable
     }
 
     [ConditionalFact(Needs.Time)]
+    public void the_directory_of_a_units_log_is_created_but_never_taken()
+    {
+        const UnixFileMode Open = (UnixFileMode)0b111_101_101;
+        const string Logs = "StandardOutput: 'append:/var/log/new/out', StandardError: 'append:/srv/team/errors'";
+        _host.Build($"systemd: {{ Service: {{ {Logs} }} }}\n{ImageHost.Inventory}");
+        Directory.CreateDirectory(_host.Root + "/srv/team");
+        File.SetUnixFileMode(_host.Root + "/srv/team", Open);
+
+        Succeed("apply");
+
+        Assert.Equal((UnixFileMode)0b111_101_000, File.GetUnixFileMode(_host.Root + "/var/log/new"));
+        Assert.Equal(Open, File.GetUnixFileMode(_host.Root + "/srv/team"));
+        Succeed("check");
+    }
+
+    [ConditionalFact(Needs.Time)]
     public void the_last_removal_keeps_only_snapshots()
     {
         Succeed("apply", "--keep-rollback");

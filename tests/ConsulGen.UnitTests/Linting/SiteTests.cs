@@ -28,6 +28,7 @@ public sealed class SiteTests
 
     [Theory]
     [InlineData("", Named, "site-unprotected", "no password and no `allow`")]
+    [InlineData("", "site: { server_name: a, allow: [0.0.0.0/0] }", "site-unprotected", "no password")]
     [InlineData("acl: { default_policy: allow }", Named, "site-unprotected", "ACLs don't deny")]
     [InlineData(
         "acl: true\nsecrets: { reader: { env: READER } }",

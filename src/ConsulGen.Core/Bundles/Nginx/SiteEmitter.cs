@@ -75,6 +75,8 @@ internal sealed class SiteModel(Host host, Site site, SiteUpstream upstream) : I
 
     public string? PasswordFile => site.PasswordFile;
 
+    public bool RestrictsCallers => site.RestrictsCallers;
+
     public IEnumerable<string> Allowed => site.Allowed;
 
     public IEnumerable<string> DeniedPaths => site.DeniedPaths;

@@ -84,9 +84,11 @@ public static class StandardDirectories
             && !StandardPaths.Contains("/usr/local/" + path.Split('/')[3]);
     }
 
-    /// <summary>Whether the standard defines the directory, so that nobody has to create it.</summary>
+    /// <summary>Whether the standard or the kernel defines the directory, so that nobody has to create it.</summary>
     public static bool IsOnEveryMachine(string directory) =>
-        OwnerOf(directory) == DirectoryOwner.Shared || StandardPaths.Contains(directory);
+        OwnerOf(directory) == DirectoryOwner.Shared
+        || StandardPaths.Contains(directory)
+        || directory.Split('/') is ["", "dev" or "proc" or "sys", ..];
 
     /// <summary>Whether every user can create files there.</summary>
     public static bool IsWorldWritable(string directory) => directory is "/tmp" or "/var/tmp" or "/dev/shm";

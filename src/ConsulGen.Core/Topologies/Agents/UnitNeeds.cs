@@ -53,6 +53,18 @@ public sealed record UnitNeed(string Key, string Name, Value Source)
         ("StateDirectory", "/var/lib"),
     ];
 
+    /// <summary>The directives whose paths must exist, also by their old names.</summary>
+    private static readonly string[] PathDirectives =
+    [
+        "InaccessibleDirectories",
+        "InaccessiblePaths",
+        "ReadOnlyDirectories",
+        "ReadOnlyPaths",
+        "ReadWriteDirectories",
+        "ReadWritePaths",
+        "WorkingDirectory",
+    ];
+
     public bool IsGroup => !Name.StartsWith('/');
 
     /// <summary>What the inventory's <c>systemd</c> or <c>supervisor</c> names.</summary>
@@ -81,8 +93,11 @@ public sealed record UnitNeed(string Key, string Name, Value Source)
         foreach (var log in OutputLog.UsedBy(agent))
             yield return new(log.Key, log.Directory + "/", log.Source);
         // A path with a minus sign may be missing. It doesn't start with a slash, so the caller drops it.
-        foreach (var need in ListWords(agent, "WorkingDirectory", "ReadWritePaths", "ReadOnlyPaths"))
-            yield return need;
+        foreach (var need in ListWords(agent, PathDirectives))
+            yield return need with { Name = need.Name.TrimStart('+') };
+        // A word looks like SOURCE:DESTINATION:OPTIONS.
+        foreach (var need in ListWords(agent, "BindPaths", "BindReadOnlyPaths"))
+            yield return need with { Name = need.Name.Split(':')[0] };
         if (agent.Install.Supervisor && agent.Supervisor["directory"] is ScalarValue directory)
             yield return new("directory", directory.Text, directory);
     }

@@ -47,12 +47,21 @@ internal sealed class SiteUnusable : LintRule
                 "Require certificates only for RPC. Or set `proxy_ssl_certificate` and `proxy_ssl_certificate_key` in "
                     + "a file of yours, and name it in `site.include`."
             );
-        if (host is Agent && HttpApi.FromAgent(agent)!.Socket is not null && agent.Config.Map("unix_sockets").IsEmpty)
+        if (host is Agent && HttpApi.FromAgent(agent)!.Socket is not null && !SharesSockets(agent))
             return (
                 $"nginx may not use the Unix socket of {host.Name}, which only the agent's user can open.",
                 "Set `agent.unix_sockets` to `{ group: \"33\", mode: \"0660\" }`, with the ID of nginx's group."
             );
         return null;
+    }
+
+    /// <summary>A caller needs the write bit, which is in the octal digits 2, 3, 6 and 7.</summary>
+    private static bool SharesSockets(Agent agent)
+    {
+        var sockets = agent.Config.Map("unix_sockets");
+        return sockets.Text("mode") is [.., var group, var others] && (MayWrite(others) || MayWrite(group));
+
+        static bool MayWrite(char digit) => digit is '2' or '3' or '6' or '7';
     }
 
     /// <summary>The hosts of a machine share one nginx.</summary>

@@ -22,6 +22,13 @@ shop 'listen 80 default_server; server_name shop.example.org "Consul.example.org
 apply
 shop "listen $ADDRESS:80"
 apply
+shop 'listen 127.0.0.2:80'
+apply
+shop 'listen 80 default_server proxy_protocol'
+apply
+shop 'listen [::]:80 ipv6only=off'
+apply
+sed -i 's|http {|& satisfy any; allow all;|' /etc/nginx/nginx.conf
 shop 'listen 80 default_server; server_name shop.example.org; # server_name consul.example.org;
     listen 81'
 apply | grep -o 'consul started'
