@@ -72,7 +72,7 @@ is_same_host() { # IDENTITY IDENTITY
     elif [[ $address == "$other_address" ]]; then
         return 0
     elif is_ip_address "$address"; then
-        ! is_ip_address "$other_address"
+        if is_ip_address "$other_address"; then return 1; fi
     else
         is_ip_address "$other_address" || [[ $are_both_known ]]
     fi

@@ -20,7 +20,8 @@ public sealed class HostIdentityTests
     {
         var words = text.Split(' ');
         var addresses = words[^1].Split('=');
-        var identity = new HostIdentity(words[0], null, null, addresses[0], addresses[^1] == "?" ? null : addresses[^1]);
+        var advertised = addresses[^1] == "?" ? null : addresses[^1];
+        var identity = new HostIdentity(words[0], null, null, addresses[0], advertised);
         return words[0] switch
         {
             "server" => identity with
