@@ -79,7 +79,8 @@ internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
             ["service", var below] => [$"services.{below}"],
             _ => new[] { $"agent.{key.Path}" },
         }
-        select Parse(path, key.HarmlessRange!) with { IsDuration = key.Type.Contains("duration") };
+        let isDuration = key.Type.Contains("duration", StringComparison.Ordinal)
+        select Parse(path, key.HarmlessRange!) with { IsDuration = isDuration };
 
     private static IEnumerable<TuningKey> ReadOtherKeys()
     {

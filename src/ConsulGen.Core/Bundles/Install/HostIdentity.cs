@@ -56,10 +56,12 @@ public sealed record HostIdentity(
     }
 
     /// <summary>Whether an agent gets another IP address, as far as the inventory shows.</summary>
-    public bool MovesTo(HostIdentity next) =>
-        Advertised is not null && next.Advertised is not null
-            ? Advertised != next.Advertised
-            : !IsSameHost(this with { Address = next.Address, Advertised = next.Advertised });
+    public bool MovesTo(HostIdentity next)
+    {
+        if (Advertised is not null && next.Advertised is not null)
+            return Advertised != next.Advertised;
+        return Address != next.Address && Consul.Address.IsIP(Address) && Consul.Address.IsIP(next.Address);
+    }
 
     /// <summary>
     /// One line. Its last word is the address. If the host advertises another one, <c>=</c> and that address follow, or

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..consul.members import is_alive
+from ..consul.members import ALIVE
 from ..model.contract import Host
 from ..model.identities import is_ip_address
 from .facts import Facts
@@ -30,7 +30,10 @@ def find_address_to_keep(facts: Facts, host: Host) -> str:
         return attempt.address
     status = facts.observed.datacenters.get(host.datacenter)
     member = status.members.get(host.node.lower()) if status else None
-    return member.address if member else ""
+    if member is None:
+        return ""
+    is_rebuilt = member.status != ALIVE and not facts.observed.reports[host.key].is_installed
+    return "" if is_rebuilt else member.address
 
 
 def describe_move(host: Host, old_address: str, new_address: str) -> str:
@@ -47,8 +50,7 @@ def find_unintended_moves(facts: Facts, host: Host) -> Iterator[str]:
     if not old_address:
         return
     new_address = host.advertises or host.address
-    status = facts.observed.datacenters.get(host.datacenter)
     if is_ip_address(new_address) and new_address != old_address:
         yield f"{describe_move(host, old_address, new_address)}."
-    elif status and is_alive(status.members, host.node) and not facts.observed.reports[host.key].is_installed:
+    elif not facts.observed.reports[host.key].is_installed:
         yield f"{describe_move(host, old_address, 'another machine')}."
