@@ -143,12 +143,15 @@ list_nginx_sockets() {
     for i in "${!server_files[@]}"; do
         # Without `listen`, a server has port 80.
         while read -r socket parameters; do
-            case $socket in
-                '' | unix:*) continue ;;
-                +([0-9-])) address=0.0.0.0 ports=$socket ;;
-                *:+([0-9-])) address=${socket%:*} ports=${socket##*:} ;;
-                *) address=$socket ports=80 ;;
-            esac
+            if [[ ! $socket || $socket == unix:* ]]; then
+                continue
+            elif [[ $socket == +([0-9-]) ]]; then
+                address=0.0.0.0 ports=$socket
+            elif [[ $socket == *:+([0-9-]) ]]; then
+                address=${socket%:*} ports=${socket##*:}
+            else
+                address=$socket ports=80
+            fi
             address=${address//[][]/}
             protocol=tcp
             if [[ " $parameters " == *' '@(udp|quic)' '* ]]; then protocol=udp; fi
