@@ -34,6 +34,17 @@ public class ImportedBundleTests
             datacenters: { dc1: { networks: [10.0.0.0/16], clients: { envoy: true } } }
             """,
         ["peering"] = "firewall: nftables",
+        ["site"] = """
+            datacenters:
+              dc1:
+                clients:
+                  site:
+                    server_name: consul.example.org
+                    ssl_certificate: /etc/ssl/certs/consul.pem
+                    ssl_certificate_key: /etc/ssl/private/consul.key
+                    auth_basic_user_file: /etc/nginx/consul.htpasswd
+                    allow: [10.9.0.0/16]
+            """,
     };
 
     /// <summary>Import reads the files of agents, not those of apps.</summary>
