@@ -158,11 +158,11 @@ public sealed class CheckTests : IDisposable
         _repository.Write(Test, "extends: ../common.yml\n" + Inventory.Replace("10.0.", "10.1."));
         Commit();
         Edit("1:2", "1:3");
-        Assert.StartsWith($"## ✅ Safe. The change affects only `{Shop}`.", Consulgen(0, Check));
+        Assert.StartsWith($"## ✅ Safe: adds 1 agent (in `{Shop}`).", Consulgen(0, Check));
 
         _repository.Write("common.yml", "config_entries: [{ kind: service-resolver, name: db, request_timeout: 45s }]");
         var comment = Consulgen(0, Check);
-        Assert.StartsWith($"## ✅ Safe. The change affects `{Shop}` and `{Test}`.", comment);
+        Assert.Matches($@"^## ✅ Safe: .*`{Shop}`.*`{Test}`\)\.", comment);
         Assert.Single(Regex.Matches(comment, "30s -> 45s"));
         Assert.Contains($"It shares 1 change with `{Shop}`, as shown above.", comment);
 
@@ -394,7 +394,7 @@ public sealed class CheckTests : IDisposable
 
         Edit("acl: true", "acl: true\nheader: ours");
         Assert.DoesNotContain(": info ", Consulgen(0, "check --no-bundle --base HEAD"));
-        Edit("1.21.4", "1.21.5");
+        Edit("1.21.4", "1.22.7");
         Assert.Contains(": info ", Consulgen(0, "check --no-bundle --base HEAD"));
     }
 
