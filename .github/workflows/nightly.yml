@@ -13,17 +13,14 @@ jobs:
     permissions: { contents: read }
     with: { packages: true }
 
-  # One job would need more than the six hours that GitHub allows.
   labs:
-    name: labs, ${{ matrix.shard || matrix.name }}
+    name: labs, ${{ matrix.name }}
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { shard: 1/4, versions: recommended }
-          - { shard: 2/4, versions: recommended }
-          - { shard: 3/4, versions: recommended }
-          - { shard: 4/4, versions: recommended }
+          - name: all scenarios
+            versions: recommended
           - name: one cluster through all upgrades
             versions: 1.15.10 1.17.3 1.19.2 1.21.4 1.22.7 2.1.1
             tests: the_ladder
@@ -63,12 +60,10 @@ jobs:
           micromamba create -y -p "$RUNNER_TEMP/apps" -c conda-forge nomad=1.11.3 vault=2.0.1 traefik=3.7.1
           sudo ln -s "$RUNNER_TEMP"/apps/bin/{nomad,vault,traefik} /usr/local/bin
       - name: Run the labs
-        shell: bash # for pipefail
-        env: { SHARD: "${{ matrix.shard }}", TESTS: "${{ matrix.tests }}" }
+        env: { TESTS: "${{ matrix.tests }}" }
         run: |
           # Git refuses to read the clone of another user.
           sudo git config --system --add safe.directory "$PWD"
-          if [[ $SHARD ]]; then TESTS=$(.ci/labs --list | split --number "r/$SHARD"); fi
           xargs sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/consul" .ci/labs <<<"$TESTS"
 
   # The engine uses Ansible's internals, so these versions are not pinned on purpose.

@@ -76,6 +76,9 @@ if [[ $# -lt 2 || $EUID != 0 ]]; then
 fi
 mkdir -p "$1"
 cd "$1"
+# Several labs can start at once.
+exec 9>.lock
+flock 9
 for name in "${@:2}"; do
     make_root "$name"
 done

@@ -258,8 +258,14 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4", "mesh")]
     [ConsulSince("1.21.4", "proxies")]
     [ConsulSince("1.21.4", "server-gateway")]
-    public void the_mesh_works_or_the_run_fails(string version, string name) =>
-        log.WriteLine(Lab.RunScenario(name, version, name: name, environment: ("XDS_CLIENT", InstallXdsClient())));
+    public void the_mesh_works_or_the_run_fails(string version, string name)
+    {
+        using var scratch = new ScratchDirectory();
+        var client = scratch["xds-client"];
+        var installed = Support.Run.Program("bash", [Repository.PathOf("tests/lab/xds-client/install"), client]);
+        Assert.True(installed.ExitCode == 0, installed.Error);
+        log.WriteLine(Lab.RunScenario(name, version, name: name, environment: ("XDS_CLIENT", client)));
+    }
 
     [ConditionalTheory(Needs.Lab, "dig", "script")]
     [ConsulSince("1.7.3")]
@@ -368,14 +374,6 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
                 """
             )
         );
-
-    private static string InstallXdsClient()
-    {
-        var directory = Repository.PathOf("artifacts/xds-client");
-        var built = Support.Run.Program("bash", [Repository.PathOf("tests/lab/xds-client/install"), directory]);
-        Assert.True(built.ExitCode == 0, built.Error);
-        return directory;
-    }
 
     /// <summary>Builds root file systems in <c>LAB_ROOTS</c>, unless they are there. Returns that directory.</summary>
     private static string MakeRoots(params string[] names)
