@@ -64,8 +64,8 @@ public sealed record LevelKey(
 
     private static LevelKey AddMarks(LevelKey key)
     {
-        var keys = InventorySchema.File.GetProperty("definitions").GetProperty("trait").GetProperty("properties");
-        var schema = keys.GetProperty(key.Name);
+        var trait = InventorySchema.CompactFile.GetProperty("definitions").GetProperty("trait");
+        var schema = trait.GetProperty("properties").GetProperty(key.Name);
         if (schema.TryGetProperty("x-in-no-file", out var reason))
             return key with { IsInNoFile = true, NoRestartReason = reason.GetString() };
         if (schema.TryGetProperty("x-no-restart", out reason))
@@ -79,7 +79,7 @@ public sealed record LevelKey(
     /// </summary>
     private static IEnumerable<LevelKey> ReadCopiedKeys()
     {
-        var definitions = InventorySchema.File.GetProperty("definitions");
+        var definitions = InventorySchema.CompactFile.GetProperty("definitions");
         foreach (var key in definitions.GetProperty("trait").GetProperty("properties").EnumerateObject())
         {
             if (key.Name is "traits" or HostsFrom.Key || WithReader.Any(known => known.Name == key.Name))

@@ -54,8 +54,9 @@ public static partial class OtherFileFormat
         if (root["all"] is YamlMapping all && (all["children"] ?? all["hosts"]) is not null)
             return ("an Ansible inventory", "To take its hosts, run `consulgen init prod.yml --from FILE`.");
 
-        var known = InventorySchema.File.GetProperty("properties").EnumerateObject().Select(p => p.Name).ToHashSet();
-        var agentKeys = InventorySchema.File.GetProperty("definitions").GetProperty("agent").GetProperty("properties");
+        var schema = InventorySchema.CompactFile;
+        var known = schema.GetProperty("properties").EnumerateObject().Select(p => p.Name).ToHashSet();
+        var agentKeys = schema.GetProperty("definitions").GetProperty("agent").GetProperty("properties");
         if (keys.All(k => agentKeys.TryGetProperty(k, out _)) && !keys.IsSubsetOf(known))
             return ("the configuration of a Consul agent", Import);
         // Many formats have keys such as `name` and `services`, so decide by the majority of the keys.

@@ -11,9 +11,10 @@ namespace ConsulGen.Core.Inventories;
 /// </summary>
 public sealed class InventorySchema
 {
-    private static readonly Lazy<JsonDocument> Document = new(() => JsonDocument.Parse(Resources.Open(FileName)));
-
     private const string FileName = "inventory.schema.json";
+
+    private static readonly Lazy<JsonElement> ParsedFile = new(() => ParseResource(FileName));
+    private static readonly Lazy<JsonElement> ParsedCompactFile = new(() => ParseResource("compact.schema.json"));
 
     private readonly JsonElement _definitions;
     private readonly Dictionary<string, JsonSchema> _read = [];
@@ -21,14 +22,18 @@ public sealed class InventorySchema
     /// <summary>Not thread-safe, because it keeps the parts that it has read.</summary>
     public InventorySchema()
     {
-        _definitions = File.GetProperty("definitions");
-        Root = Read(File);
+        _definitions = CompactFile.GetProperty("definitions");
+        Root = Read(CompactFile);
     }
 
     /// <summary>The schema file, for <c>consulgen schema</c>.</summary>
     public static string FileText => Resources.Text(FileName);
 
-    public static JsonElement File => Document.Value.RootElement;
+    /// <summary>The schema file with its descriptions and examples, for <c>consulgen explain</c>.</summary>
+    public static JsonElement File => ParsedFile.Value;
+
+    /// <summary>The same without the parts for people and editors, which are four fifths of the file.</summary>
+    public static JsonElement CompactFile => ParsedCompactFile.Value;
 
     public JsonSchema Root { get; }
 
@@ -42,11 +47,11 @@ public sealed class InventorySchema
     /// <exception cref="KeyNotFoundException">The schema has no such key, or no default for it.</exception>
     public static JsonElement DefaultOf(string path)
     {
-        var schema = File;
+        var schema = CompactFile;
         foreach (var key in path.Split('.'))
         {
             if (schema.TryGetProperty("$ref", out var reference))
-                schema = File.GetProperty("definitions").GetProperty(NameOf(reference));
+                schema = CompactFile.GetProperty("definitions").GetProperty(NameOf(reference));
             schema = key == SchemaPlace.AnyName
                 ? schema.GetProperty("additionalProperties")
                 : schema.GetProperty("properties").GetProperty(key);
@@ -54,6 +59,8 @@ public sealed class InventorySchema
 
         return schema.GetProperty("x-default");
     }
+
+    private static JsonElement ParseResource(string name) => JsonDocument.Parse(Resources.Bytes(name)).RootElement;
 
     private JsonSchema Read(JsonElement json)
     {
@@ -124,11 +131,9 @@ public sealed class InventorySchema
             case "deprecated":
                 schema.IsDeprecated = value.GetBoolean();
                 break;
-            // These parts are only for editors. The lint rules check the same, and have better messages.
-            case "allOf" or "$defs":
-                break;
             default:
-                RequireNote(keyword);
+                if (keyword != "definitions" && !IsOwn(keyword))
+                    throw new InvalidDataException($"the schema uses the keyword \"{keyword}\", which is not enforced");
                 break;
         }
     }
@@ -165,17 +170,6 @@ public sealed class InventorySchema
     public static bool IsOwn(string keyword) =>
         keyword.StartsWith("x-", StringComparison.Ordinal)
         || keyword is "patternErrorMessage" or "defaultSnippets" or "deprecationMessage" or "doNotSuggest";
-
-    /// <summary>Whether the keyword doesn't affect validation.</summary>
-    private static bool IsNote(string keyword) =>
-        keyword is "$schema" or "$comment" or "title" or "description" or "examples" or "default" || IsOwn(keyword);
-
-    /// <summary>Throws if the keyword affects validation, because this class doesn't support it.</summary>
-    private static void RequireNote(string keyword)
-    {
-        if (keyword != "definitions" && !IsNote(keyword))
-            throw new InvalidDataException($"the schema uses the keyword \"{keyword}\", which is not enforced");
-    }
 
     private static JsonObjectType ReadType(JsonElement value)
     {
