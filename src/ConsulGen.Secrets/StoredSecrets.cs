@@ -16,20 +16,16 @@ public sealed record StoredSecrets(IReadOnlyDirectory Directory, AnsibleVault? V
         );
     }
 
-    /// <summary>Reads the indexes of all clusters in the directory. It leaves out damaged ones.</summary>
-    public List<SecretIndex> ReadIndexes()
+    /// <summary>Reads the headers of all indexes in the directory. It leaves out damaged ones.</summary>
+    public List<SecretIndexHeader> ReadHeaders()
     {
         // The operation that follows reports a damaged index.
         var ignored = new ProblemCollector();
         var names = ignored.Run(() => Directory.ListDirectories().ToList()) ?? [];
-        var indexes = names.Prepend("").Select(name => ignored.Run(() => ReadIndex(name)));
-        return [.. indexes.OfType<SecretIndex>()];
-
-        SecretIndex? ReadIndex(string name)
-        {
-            var directory = Directory.OpenDirectory(name);
-            return directory.Has(SecretFiles.Index) ? new SecretStore(directory).Index : null;
-        }
+        var texts = names
+            .Prepend("")
+            .Select(name => ignored.Run(() => Directory.OpenDirectory(name).ReadText(SecretFiles.Index)));
+        return [.. texts.OfType<string>().Select(SecretIndexHeader.TryParse).OfType<SecretIndexHeader>()];
     }
 
     /// <summary>Opens each cluster that needs secrets.</summary>

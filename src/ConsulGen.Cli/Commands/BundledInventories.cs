@@ -25,9 +25,9 @@ internal sealed class BundledInventories
         foreach (var name in onDisk.Union(committed).Where(SkippedClusters.IsPlainFileName))
         {
             var bundle = LocalPath.Join(output, name);
-            var manifest = EarlierBuilds.ReadManifests(bundle).FirstOrDefault();
+            var manifest = EarlierBuilds.ReadHeaders(bundle).FirstOrDefault();
             if (manifest is null && committed.Contains(name))
-                manifest = Manifest.Parse(git!.ReadText(LocalPath.Join(bundle, Manifest.FileName)) ?? "");
+                manifest = Manifest.Parse(git!.ReadText(LocalPath.Join(bundle, Manifest.FileName)) ?? "")?.Header;
             // The manifest of an inventory that is a directory doesn't have that directory's name.
             if (manifest?.Inventory is { } path)
                 _paths[name] = path == "." ? name : path;

@@ -56,7 +56,7 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
     /// </summary>
     private string? FindInventory(string name, string pattern)
     {
-        if (EarlierBuilds.ReadManifests(LocalPath.Join(output, name)) is not [{ Inventory: { } inventory }, ..])
+        if (EarlierBuilds.ReadHeaders(LocalPath.Join(output, name)) is not [{ Inventory: { } inventory }, ..])
             return null;
         var fileName = inventory == "." ? name : Path.GetFileName(inventory);
         if (!IsPlainFileName(fileName))
@@ -101,7 +101,7 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
                 "Add it to the job's list."
             );
         var bundle = LocalPath.Join(output, name);
-        if (EarlierBuilds.ReadManifests(bundle).Count == 0)
+        if (EarlierBuilds.ReadHeaders(bundle).Count == 0)
             return null;
         return new(
             GateRule.ClusterSkipped,

@@ -46,9 +46,7 @@ internal sealed class BundleComparison
         _bundlePaths = [.. paths];
         _requiredDirectories = [.. _filesToWrite.Keys.SelectMany(RelativePath.ListParents)];
         var hasSameManifest = !_filesToWrite.ContainsKey(Manifest.FileName);
-        _earlierPaths = hasSameManifest
-            ? _bundlePaths
-            : [.. EarlierBuilds.ReadManifests(directory).SelectMany(manifest => manifest.Paths)];
+        _earlierPaths = hasSameManifest ? _bundlePaths : [.. EarlierBuilds.ReadPaths(directory)];
 
         Changes = ListChanges(force);
         if (Changes.ListForeignFiles().Count > 0)

@@ -10,21 +10,21 @@ internal static class EarlierBuilds
     /// <summary>Git's names for the other side of an operation that has stopped at a conflict.</summary>
     private static readonly string[] OtherSides = ["MERGE_HEAD", "REBASE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD^"];
 
-    /// <summary>Returns the directory's manifest, or both sides of one with conflict markers.</summary>
+    /// <summary>Returns the header of the directory's manifest, or of both sides of its merge conflicts.</summary>
     /// <returns>Nothing if the manifest is missing, damaged or behind a link.</returns>
-    public static List<Manifest> ReadManifests(string directory)
+    public static List<ManifestHeader> ReadHeaders(string directory)
     {
-        var path = Path.Join(directory, Manifest.FileName);
-        if (DiskEntry.Read(directory).Kind != EntryKind.Directory)
+        if (FindManifest(directory) is not { } path)
             return [];
-        if (DiskEntry.Read(path) is not { Kind: EntryKind.File, Length: > 0 })
-            return [];
-        var text = File.ReadAllText(path);
-        if (Manifest.Parse(text) is { } manifest)
-            return [manifest];
-        string[] sides = [ConflictMarkers.ReadOurs(text), ConflictMarkers.ReadTheirs(text)];
-        return [.. sides.Select(Manifest.Parse).OfType<Manifest>()];
+        if (ManifestHeader.Parse(File.ReadAllBytes(path)) is { } header)
+            return [header];
+        return [.. ReadManifests(path).Select(manifest => manifest.Header)];
     }
+
+    /// <summary>Returns the paths in the directory's manifest, on both sides of its merge conflicts.</summary>
+    /// <inheritdoc cref="ReadHeaders"/>
+    public static IEnumerable<string> ReadPaths(string directory) =>
+        FindManifest(directory) is { } path ? ReadManifests(path).SelectMany(manifest => manifest.Paths) : [];
 
     /// <summary>Returns the paths in the manifests of the two commits that Git is merging, if it is.</summary>
     /// <remarks>
@@ -44,5 +44,22 @@ internal static class EarlierBuilds
             var git = new ProcessStartInfo("git", ["-C", repository, "cat-file", "blob", $"{revision}:{path}"]);
             return Manifest.Parse(ExternalProgram.Run(git, input: "").Output)?.Paths ?? [];
         }
+    }
+
+    private static string? FindManifest(string directory)
+    {
+        var path = Path.Join(directory, Manifest.FileName);
+        if (DiskEntry.Read(directory).Kind != EntryKind.Directory)
+            return null;
+        return DiskEntry.Read(path) is { Kind: EntryKind.File, Length: > 0 } ? path : null;
+    }
+
+    private static List<Manifest> ReadManifests(string path)
+    {
+        var text = File.ReadAllText(path);
+        if (Manifest.Parse(text) is { } manifest)
+            return [manifest];
+        string[] sides = [ConflictMarkers.ReadOurs(text), ConflictMarkers.ReadTheirs(text)];
+        return [.. sides.Select(Manifest.Parse).OfType<Manifest>()];
     }
 }

@@ -231,7 +231,7 @@ internal sealed class SecretsDirectory : IDisposable
     {
         for (var directory = path; directory is not null; directory = Path.GetDirectoryName(directory))
         {
-            if (EarlierBuilds.ReadManifests(LinkPolicy.NameOf(directory)).Count > 0)
+            if (EarlierBuilds.ReadHeaders(LinkPolicy.NameOf(directory)).Count > 0)
                 return LocalPath.WithSlashes(directory);
         }
 

@@ -17,7 +17,7 @@ internal static class VersionPin
     public static Conflict? FindConflict(string directory, bool allowsDowngrade)
     {
         const string Update = "Update ConsulGen.";
-        foreach (var manifest in EarlierBuilds.ReadManifests(directory))
+        foreach (var manifest in EarlierBuilds.ReadHeaders(directory))
         {
             var versions = $"ConsulGen {manifest.Version} has written {directory}, and this is {Manifest.OwnVersion}";
             if (manifest.Format > Manifest.OwnFormat)

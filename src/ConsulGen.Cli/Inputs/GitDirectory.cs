@@ -21,12 +21,12 @@ internal sealed class GitDirectory : ICommittedBundle
     /// <summary>Each object name once. Most files of a host are equal to those of other hosts.</summary>
     private readonly HashSet<string> _names = [];
 
-    private readonly Func<string, string[], ExternalProgram.Result> _runGit;
+    private readonly GitRunner _runGit;
     private readonly int _prefixLength;
 
     /// <param name="directory">From the root of the repository, which is <c>.</c>. It needn't exist.</param>
-    /// <param name="runGit">Gets the standard input and the arguments, on several threads.</param>
-    public GitDirectory(string commit, string directory, Func<string, string[], ExternalProgram.Result> runGit)
+    /// <param name="runGit">Is called on several threads.</param>
+    public GitDirectory(string commit, string directory, GitRunner runGit)
     {
         _runGit = runGit;
         _prefixLength = directory == "." ? 0 : directory.Length + 1;
@@ -34,22 +34,19 @@ internal sealed class GitDirectory : ICommittedBundle
         // `git ls-tree -r` would read an object for each directory, which takes seconds for a large bundle. The index
         // is one file, and Git skips equal directories when it compares that with a commit.
         string[] diff = ["diff-index", "--cached", "--no-renames", "--ignore-submodules=none", "-z", commit];
-        var comparing = Task.Run(() => runGit("", ["--literal-pathspecs", .. diff, "--", directory + "/"]));
-        var staged = runGit("", ["--literal-pathspecs", "ls-files", "--stage", "-z", "--", directory + "/"]);
-        foreach (var line in SplitAtNulls(staged.Bytes))
-        {
-            // Each line is "MODE NAME STAGE", a tab, and the path. The stage is one digit.
-            var tab = line.IndexOf('\t', StringComparison.Ordinal);
-            var name = line.AsSpan((ModeDigits + 1)..(tab - 2));
-            SetEntry(line.AsSpan(tab + 1), line.AsSpan(0, ModeDigits), name);
-        }
+        var comparing = Task.Run(() => runGit(["--literal-pathspecs", .. diff, "--", directory + "/"]));
+        runGit(["--literal-pathspecs", "ls-files", "--stage", "-z", "--", directory + "/"], readOutput: ReadIndex);
 
-        var changes = comparing.GetAwaiter().GetResult();
+        using var changes = new MemoryStream(comparing.GetAwaiter().GetResult());
         // Each change is ":OLD_MODE NEW_MODE OLD_NAME NEW_NAME STATUS", and then the path.
-        foreach (var change in SplitAtNulls(changes.Bytes).Chunk(2))
+        foreach (var change in SplitAtNulls(changes).Chunk(2))
             if (change is [var head, var path] && head.Split(':', ' ') is ["", var oldMode, _, var oldName, ..])
                 SetEntry(path, oldMode, oldName);
     }
+
+    /// <summary>Returns the standard output of Git, unless <paramref name="readOutput"/> has read it.</summary>
+    /// <exception cref="InputException">Git has failed.</exception>
+    public delegate byte[] GitRunner(string[] arguments, string input = "", Action<Stream>? readOutput = null);
 
     public IEnumerable<string> Paths => _objects.Keys;
 
@@ -65,7 +62,7 @@ internal sealed class GitDirectory : ICommittedBundle
         if (wanted.Count == 0)
             return texts;
         var objects = SelectWithinLimit(wanted.Select(pathsOfObject => pathsOfObject.Key));
-        var answers = _runGit(JoinLines(objects.Select(blob => blob.Name)), ["cat-file", "--batch"]).Bytes;
+        var answers = _runGit(["cat-file", "--batch"], JoinLines(objects.Select(blob => blob.Name)));
         var position = 0;
         foreach (var (name, size) in objects)
         {
@@ -80,13 +77,32 @@ internal sealed class GitDirectory : ICommittedBundle
         return texts;
     }
 
-    private static IEnumerable<string> SplitAtNulls(byte[] bytes)
+    private static IEnumerable<string> SplitAtNulls(Stream stream)
     {
-        var start = 0;
-        while (Array.IndexOf(bytes, (byte)0, start) is >= 0 and var end)
+        using var reader = new StreamReader(stream, Encoding.UTF8, false, bufferSize: 64 * 1024, leaveOpen: true);
+        var field = new StringBuilder();
+        for (var next = reader.Read(); next >= 0; next = reader.Read())
         {
-            yield return Encoding.UTF8.GetString(bytes, start, end - start);
-            start = end + 1;
+            if (next != '\0')
+            {
+                field.Append((char)next);
+                continue;
+            }
+
+            yield return field.ToString();
+            field.Clear();
+        }
+    }
+
+    /// <param name="listing">The output of <c>git ls-files --stage -z</c>, which has 10 MB for 10,000 hosts.</param>
+    private void ReadIndex(Stream listing)
+    {
+        foreach (var line in SplitAtNulls(listing))
+        {
+            // Each line is "MODE NAME STAGE", a tab, and the path. The stage is one digit.
+            var tab = line.IndexOf('\t', StringComparison.Ordinal);
+            var name = line.AsSpan((ModeDigits + 1)..(tab - 2));
+            SetEntry(line.AsSpan(tab + 1), line.AsSpan(0, ModeDigits), name);
         }
     }
 
@@ -130,7 +146,8 @@ internal sealed class GitDirectory : ICommittedBundle
     {
         var selected = new List<(string Name, int Size)>();
         var remaining = MaxBytes;
-        foreach (var line in _runGit(JoinLines(names), ["cat-file", "--batch-check"]).Output.Split('\n'))
+        var answers = Encoding.UTF8.GetString(_runGit(["cat-file", "--batch-check"], JoinLines(names)));
+        foreach (var line in answers.Split('\n'))
         {
             if (line.Split(' ') is not [var name, "blob", var digits] || !int.TryParse(digits, out var size))
                 continue;

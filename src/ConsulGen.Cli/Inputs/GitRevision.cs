@@ -61,7 +61,13 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
         if (directory.Any(char.IsControl) || LinkPolicy.WorkTreeOf(directory) != root)
             return null;
         var relative = LocalPath.GetRelativePath(root, directory).TrimEnd('/');
-        return new GitDirectory(FindCommits(inventory).Read, relative, (input, words) => Git(inventory, input, words));
+        return new GitDirectory(FindCommits(inventory).Read, relative, RunGit);
+
+        byte[] RunGit(string[] arguments, string input, Action<Stream>? readOutput)
+        {
+            var git = new ProcessStartInfo("git", ["-C", root, .. arguments]);
+            return Check(ExternalProgram.Run(git, input, readOutput), inventory).Bytes;
+        }
     }
 
     /// <summary>Whether the commit or an earlier one has the path, as far as the clone's history goes.</summary>

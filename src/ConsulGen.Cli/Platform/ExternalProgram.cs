@@ -15,7 +15,8 @@ internal static class ExternalProgram
     }
 
     /// <param name="input">For standard input. With null, the program can ask the user for a password.</param>
-    public static Result Run(ProcessStartInfo start, string? input = null)
+    /// <param name="readOutput">Reads a large output while the program writes it. The result then has none.</param>
+    public static Result Run(ProcessStartInfo start, string? input = null, Action<Stream>? readOutput = null)
     {
         start.RedirectStandardInput = input is not null;
         start.RedirectStandardOutput = start.RedirectStandardError = true;
@@ -23,7 +24,8 @@ internal static class ExternalProgram
         {
             using var process = Process.Start(start)!;
             using var output = new MemoryStream();
-            var copied = process.StandardOutput.BaseStream.CopyToAsync(output);
+            var stream = process.StandardOutput.BaseStream;
+            var copied = readOutput is null ? stream.CopyToAsync(output) : Task.Run(() => readOutput(stream));
             var error = process.StandardError.ReadToEndAsync();
             if (input is not null)
                 Send(process, input);

@@ -62,7 +62,10 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
     public void RequireOwnBundle(string output, string secrets)
     {
         var directory = LocalPath.Join(output, topology.Name);
-        if (IsSameCluster || EarlierBuilds.ReadManifests(directory) is not [{ Inventory: { } builder } manifest, ..])
+        if (IsSameCluster || EarlierBuilds.ReadHeaders(directory) is not [{ Inventory: { } builder } manifest, ..])
+            return;
+        var hasOtherId = HasOtherId(manifest.InventoryId);
+        if (!hasOtherId && (manifest.Servers is [] || HasServer(manifest.Servers)))
             return;
         // A manifest names the inventory of the last build, which can be a copy that nobody had edited yet. It also
         // lacks that inventory's directory, which is only known if the bundle is inside it. The secrets know better.
@@ -70,7 +73,7 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
         var isRecorded = index is null
             ? builder == topology.InventoryPath && BundleLocation.Find(topology, inventory, output) is not null
             : IsRecorded(secrets, index);
-        if (!HasOtherId(manifest.InventoryId) && (isRecorded || manifest.Servers is [] || HasServer(manifest.Servers)))
+        if (!hasOtherId && isRecorded)
             return;
 
         var owner = index is null || isRecorded ? builder.Truncate(200) : FindMaker(secrets, index);
@@ -107,16 +110,16 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
     }
 
     /// <summary>Whether this is the inventory that the secrets record, and not a copy of its directory.</summary>
-    private bool IsRecorded(string directory, SecretIndex index) =>
+    private bool IsRecorded(string directory, SecretIndexHeader index) =>
         FindMaker(directory, index) is { } maker
         && IsThisInventory(maker)
         && index.Inventory!.StartsWith(FindPathToHome(directory) ?? "", StringComparison.Ordinal);
 
-    private static List<SecretIndex> ReadIndexes(string directory) =>
-        Directory.Exists(directory) ? new StoredSecrets(new LocalDirectory(directory)).ReadIndexes() : [];
+    private static List<SecretIndexHeader> ReadIndexes(string directory) =>
+        Directory.Exists(directory) ? new StoredSecrets(new LocalDirectory(directory)).ReadHeaders() : [];
 
     /// <summary>The path of the inventory that made the secrets, from the current directory. It can be gone.</summary>
-    private string? FindMaker(string directory, SecretIndex index)
+    private string? FindMaker(string directory, SecretIndexHeader index)
     {
         if (index.Inventory is not { } recorded || recorded.Any(char.IsControl))
             return null;
@@ -130,7 +133,7 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
         return LocalPath.GetRelativePath(LinkPolicy.NameOf("."), path);
     }
 
-    private void RequireSameId(string directory, SecretIndex index)
+    private void RequireSameId(string directory, SecretIndexHeader index)
     {
         if (index.InventoryId is not { } id || !HasOtherId(id))
             return;
@@ -158,7 +161,7 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
                 );
     }
 
-    private bool WasMadeBeforeRename(string directory, SecretIndex index) =>
+    private bool WasMadeBeforeRename(string directory, SecretIndexHeader index) =>
         index.InventoryId == topology.Identity.Id
         && HasServer(index.Servers ?? [])
         && FindMaker(directory, index) is { } maker

@@ -21,14 +21,8 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
 
     public int Parts { get; } = parts;
 
-    /// <inheritdoc cref="Manifest.Inventory"/>
-    public string? Inventory { get; init; }
-
-    /// <inheritdoc cref="Manifest.InventoryId"/>
-    public string InventoryId { get; init; } = "";
-
-    /// <inheritdoc cref="Manifest.Servers"/>
-    public IReadOnlyList<string> Servers { get; init; } = [];
+    /// <summary>Says in the manifest which inventory and which cluster the bundle belongs to.</summary>
+    public ManifestHeader Header { get; init; } = new();
 
     /// <summary>Whether the manifest has the hash of each file, which the engine requires.</summary>
     public bool HasHashes { get; init; }
@@ -47,12 +41,7 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
         ParallelWork.For(Parts, RenderPart, portion: 1 + (Parts / MaxBatches));
         paths.Sort(StringComparer.Ordinal);
         CheckUnique(paths);
-        var manifest = new Manifest(paths, hashes)
-        {
-            Inventory = Inventory,
-            InventoryId = InventoryId,
-            Servers = Servers,
-        };
+        var manifest = new Manifest(paths, hashes) { Header = Header };
         onFile(new BundleFile(Manifest.FileName, manifest.Write()));
         return paths;
 

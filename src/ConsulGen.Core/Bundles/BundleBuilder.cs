@@ -38,9 +38,12 @@ public static class BundleBuilder
         return new Bundle(topology.Name, hosts.Count + 1, CreatePart)
         {
             HasHashes = vendor,
-            Inventory = topology.InventoryPath,
-            InventoryId = topology.Identity.Id,
-            Servers = ServerEndpoints.List(topology.Datacenters),
+            Header = new ManifestHeader
+            {
+                Inventory = topology.InventoryPath,
+                InventoryId = topology.Identity.Id,
+                Servers = ServerEndpoints.List(topology.Datacenters),
+            },
         };
 
         List<BundleFile> CreatePart(int part) =>

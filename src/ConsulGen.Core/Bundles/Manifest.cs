@@ -32,52 +32,29 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
         NewLine = "\n",
     };
 
-    /// <summary>The version of the ConsulGen that has written it.</summary>
-    public string Version { get; private init; } = OwnVersion;
-
-    public int Format { get; private init; } = OwnFormat;
-
-    /// <summary>The <see cref="Inventories.Inventory.Path"/> of a bundle. Null for an export.</summary>
-    public string? Inventory { get; init; }
-
-    /// <summary>The <c>id</c> of a bundle's inventory. Empty if it has none.</summary>
-    public string InventoryId { get; init; } = "";
-
-    /// <summary>The <see cref="Topologies.ServerEndpoints"/> of a bundle's cluster. Empty for an export.</summary>
-    public IReadOnlyList<string> Servers { get; init; } = [];
-
-    /// <summary>Whether a newer ConsulGen wrote it. A suffix such as <c>-rc.1</c> is ignored.</summary>
-    public bool IsFromNewerVersion => ParseRelease(Version) > ParseRelease(OwnVersion);
+    public ManifestHeader Header { get; init; } = new();
 
     /// <summary>Reads a manifest from its JSON. One with a newer format has no paths.</summary>
     /// <returns>Null if the text is no manifest, or if one of its paths leads out of its directory.</returns>
     public static Manifest? Parse(string json)
     {
+        var bytes = Encoding.UTF8.GetBytes(json);
+        if (ManifestHeader.Parse(bytes) is not { } header)
+            return null;
+        if (header.Format > OwnFormat)
+            return new Manifest([], ImmutableDictionary<string, string>.Empty) { Header = header };
         try
         {
-            // Accept trailing commas, which are easily left when someone resolves a merge conflict by hand.
-            using var document = JsonDocument.Parse(json, new JsonDocumentOptions { AllowTrailingCommas = true });
+            using var document = JsonDocument.Parse(bytes, new JsonDocumentOptions { AllowTrailingCommas = true });
             var root = document.RootElement;
-            var head = new Manifest([], ImmutableDictionary<string, string>.Empty)
-            {
-                Version = $"{root.GetProperty("consulgen")}".Truncate(),
-                Format = root.TryGetProperty("format", out var format) ? format.GetInt32() : OwnFormat,
-                Inventory = root.TryGetProperty("inventory", out var inventory) ? $"{inventory}" : null,
-                InventoryId = root.TryGetProperty("inventory_id", out var id) ? $"{id}" : "",
-            };
-            if (head.Format > OwnFormat)
-                return head;
-            if (root.TryGetProperty("servers", out var servers))
-                head = head with { Servers = [.. servers.EnumerateArray().Select(server => $"{server}")] };
             var paths = root.GetProperty("files").EnumerateArray().Select(path => path.GetString() ?? "").ToList();
             var hashes = new Dictionary<string, string>();
             if (root.TryGetProperty("sha256", out var listed))
                 foreach (var hash in listed.EnumerateObject())
                     hashes[hash.Name] = hash.Value.GetString() ?? "";
-            return paths.Concat(hashes.Keys).All(IsValidPath) ? head with { Paths = paths, Hashes = hashes } : null;
+            return paths.Concat(hashes.Keys).All(IsValidPath) ? new Manifest(paths, hashes) { Header = header } : null;
         }
-        catch (Exception e)
-            when (e is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException or KeyNotFoundException)
         {
             return null;
         }
@@ -104,14 +81,14 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
         var bytes = new ArrayBufferWriter<byte>(initialCapacity: Paths.Sum(path => path.Length + 8) + 8192);
         using var json = new Utf8JsonWriter(bytes, JsonOptions);
         json.WriteStartObject();
-        json.WriteString("consulgen", Version);
-        json.WriteNumber("format", Format);
-        if (Inventory is not null)
-            json.WriteString("inventory", Inventory);
-        if (InventoryId.Length > 0)
-            json.WriteString("inventory_id", InventoryId);
-        if (Servers.Count > 0)
-            WriteList(json, "servers", Servers);
+        json.WriteString("consulgen", Header.Version);
+        json.WriteNumber("format", Header.Format);
+        if (Header.Inventory is not null)
+            json.WriteString("inventory", Header.Inventory);
+        if (Header.InventoryId.Length > 0)
+            json.WriteString("inventory_id", Header.InventoryId);
+        if (Header.Servers.Count > 0)
+            WriteList(json, "servers", Header.Servers);
         WriteList(json, "files", Paths);
         if (Hashes.Count > 0)
         {
@@ -134,7 +111,4 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
             json.WriteStringValue(item);
         json.WriteEndArray();
     }
-
-    private static Version? ParseRelease(string text) =>
-        System.Version.TryParse(text.Split('-', '+')[0], out var release) ? release : null;
 }

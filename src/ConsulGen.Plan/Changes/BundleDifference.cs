@@ -62,7 +62,7 @@ internal sealed class BundleDifference
             return;
 
         var manifest = Manifest.Parse(committed.Read([Manifest.FileName]).GetValueOrDefault(Manifest.FileName, ""));
-        OldVersion = manifest?.Version ?? "of an unknown version";
+        OldVersion = manifest?.Header.Version ?? "of an unknown version";
         var written = manifest is null ? committed.Paths : committed.Paths.Intersect(manifest.Paths);
         newTexts.TryRemove(Manifest.FileName, out _);
         foreach (var removed in written.Except(builtPaths))

@@ -227,6 +227,7 @@ internal sealed class SecretReferenceConverter : JsonConverter<SecretReference>
 }
 
 [JsonSerializable(typeof(SecretIndex))]
+[JsonSerializable(typeof(SecretIndexHeader))]
 [JsonSerializable(typeof(Dictionary<string, string>), TypeInfoPropertyName = "Table")]
 internal sealed partial class SecretsJson : JsonSerializerContext
 {
