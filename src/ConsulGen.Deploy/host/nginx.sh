@@ -225,6 +225,10 @@ changed. Remove the address from its \`listen\` and restart nginx, or choose ano
     elif [[ $our_parameters == *' default_server '* ]]; then
         [[ ! $has_default ]] || fail "$has_default is already the default site of port $port. Nothing was changed.
 Remove that site, or use site.server_name instead of default_server."
+        # Without default_server, the first site is the default. Callers may have no other way to reach it.
+        [[ ${server_names[first_index]} != *(' '|' _'|' localhost') ]] ||
+            fail "$first_file has no name, so our default site would get its requests on port $port. Nothing was \
+changed. Give that site a server_name, remove it, or use site.server_name instead of default_server."
     elif [[ ! $has_default ]] && ((our_index < first_index)); then
         fail "our site would replace $first_file as the default site of port $port. Nothing was changed.
 nginx reads our file first, so add default_server to the \`listen $port\` of that site."
@@ -263,7 +267,7 @@ request_site_status() {
         client=(openssl s_client -quiet -connect "$address:$port" -servername "$name")
     else
         # shellcheck disable=SC2016 # The other shell expands its arguments.
-        client=("$BASH" -c 'exec 4<>"/dev/tcp/$0/$1" && cat >&4 && cat <&4' "$address" "$port")
+        client=("$BASH" --norc -c 'exec 4<>"/dev/tcp/$0/$1" && cat >&4 && cat <&4' "$address" "$port")
     fi
     printf -v request 'GET /consulgen/leader HTTP/1.0\r\nHost: %s\r\n\r\n' "$name"
     answer=$(printf %s "$request" | timeout 15 "${client[@]}" | tr -d '\0') || true

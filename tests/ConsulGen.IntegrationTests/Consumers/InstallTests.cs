@@ -222,20 +222,21 @@ public class InstallTests
     [ConsulSince("1.7.3")]
     public void a_site_takes_nothing_from_the_other_sites_of_nginx(string version)
     {
+        string WithSite(string option) =>
+            $$"""
+            consul: { version: {{version}} }
+            datacenters:
+              dc1:
+                servers:
+                  site: { {{option}}, auth_basic_user_file: /etc/nginx/users }
+                  hosts: { server1: { address: {{SystemdMachine.Address}} } }
+            """;
+
         var said = SystemdMachine.Tell(
             version,
             TestScript.Read("install/site.sh", ("ADDRESS", SystemdMachine.Address)),
-            (
-                "site",
-                $$"""
-                consul: { version: {{version}} }
-                datacenters:
-                  dc1:
-                    servers:
-                      site: { server_name: consul.example.org, auth_basic_user_file: /etc/nginx/users }
-                      hosts: { server1: { address: {{SystemdMachine.Address}} } }
-                """
-            )
+            ("site", WithSite("server_name: consul.example.org")),
+            ("default", WithSite("listen: 80 default_server"))
         );
 
         Assert.Equal(
@@ -243,6 +244,9 @@ public class InstallTests
             server1: lacks /etc/nginx/users, which site.auth_basic_user_file names. ConsulGen doesn't create it.
             server1: /etc/nginx/nginx.conf doesn't include /etc/nginx/sites-enabled/zz-consul.conf.
             server1: our site would replace /etc/nginx/conf.d/shop.conf as the default site of port 80.
+            server1: /etc/nginx/conf.d/shop.conf has no name, so our default site would get its requests on port 80.
+            server1: /etc/nginx/conf.d/shop.conf has no name, so our default site would get its requests on port 80.
+            summary
             server1: /etc/nginx/conf.d/shop.conf already serves consul.example.org on port 80.
             server1: /etc/nginx/conf.d/shop.conf listens on 10.79.0.1:80, so it gets all requests for this address.
             server1: /etc/nginx/conf.d/shop.conf has port 80 on one address, so nginx can't open it on all in a reload.

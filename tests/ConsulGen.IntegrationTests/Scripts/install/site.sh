@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # InstallTests runs this script. It prints the first line of each refusal, and who answers for each name.
 apply() {
-    site/install.sh apply site/hosts/dc1/server1 2>&1 | grep '^server1: ' | sed 's/ Nothing was changed.*//'
+    local bundle=${1:-site}
+    "$bundle/install.sh" apply "$bundle/hosts/dc1/server1" 2>&1 | grep '^server1: ' | sed 's/ Nothing was changed.*//'
 }
 ask() { curl -sS -m 5 -H "Host: $1" "${@:2}" "$ADDRESS/v1/status/peers" | grep -oE 'open|8300|401' | sed -n 1p; }
 shop() { echo "server { $1; return 200 open; }" >/etc/nginx/conf.d/shop.conf; }
@@ -18,6 +19,12 @@ echo 'alice:{PLAIN}sesame' >/etc/nginx/users
 apply
 sed -i 's|include conf.d|include sites-enabled/*; &|' /etc/nginx/nginx.conf
 apply
+apply default
+shop 'listen 80; server_name _ localhost'
+apply default
+# With a name, the shop stays reachable.
+shop 'listen 80; server_name _ shop.example.org'
+default/install.sh check --porcelain default/hosts/dc1/server1 2>&1 | grep -oE '^summary|has no name'
 shop 'listen 80 default_server; server_name shop.example.org "Consul.example.org"'
 apply
 shop "listen $ADDRESS:80"
