@@ -8,6 +8,7 @@ public sealed class SiteTests
 
     [Theory]
     [InlineData("{}", "invalid-site", "has no name")]
+    [InlineData("{ server_name: _ }", "invalid-site", "has no name")]
     [InlineData("{ server_name: '*.example.org' }", "invalid-site", "is not a DNS name")]
     [InlineData("{ server_name: 'a; return 200' }", "invalid-site", "is not a DNS name")]
     [InlineData("{ server_name: a, listen: 443 http2 }", "invalid-site", "`http2`")]

@@ -23,7 +23,7 @@ internal sealed partial class SiteReader(FindingBag findings)
     {
         var site = new Site(block, span)
         {
-            Names = [.. ReadNames(block["server_name"])],
+            Names = [.. ReadNames(block)],
             Certificate = ReadPaths(block, "ssl_certificate").FirstOrDefault(),
             CertificateKey = ReadPaths(block, "ssl_certificate_key").FirstOrDefault(),
             PasswordFile = ReadPaths(block, "auth_basic_user_file").FirstOrDefault(),
@@ -39,7 +39,7 @@ internal sealed partial class SiteReader(FindingBag findings)
     private void CheckCombination(Site site)
     {
         var block = site.Source;
-        if (!ListScalars(block["server_name"]).Any() && !site.IsDefaultServer)
+        if (!ListNames(block).Any() && !site.IsDefaultServer)
             findings.Add(
                 Rule,
                 site.Span,
@@ -95,10 +95,10 @@ internal sealed partial class SiteReader(FindingBag findings)
                 : null;
     }
 
-    private IEnumerable<string> ReadNames(Value? value)
+    private IEnumerable<string> ReadNames(MapValue block)
     {
         var names = new List<string>();
-        foreach (var name in ListScalars(value))
+        foreach (var name in ListNames(block))
             if (Address.IsName(name.Spelling) || Address.IsIPv4(name.Spelling))
                 names.Add(name.Spelling.TrimEnd('.').ToLowerInvariant());
             else
@@ -143,6 +143,10 @@ internal sealed partial class SiteReader(FindingBag findings)
                 );
         return paths.Distinct();
     }
+
+    /// <summary>Leaves out <c>_</c>, which is nginx's custom for a site without a name. It is no wildcard.</summary>
+    private static IEnumerable<ScalarValue> ListNames(MapValue block) =>
+        ListScalars(block["server_name"]).Where(name => name.Spelling != "_");
 
     private static IEnumerable<ScalarValue> ListScalars(Value? value) =>
         value is MapValue ? [] : value?.Leaves().OfType<ScalarValue>() ?? [];
