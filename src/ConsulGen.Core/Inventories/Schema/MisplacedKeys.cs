@@ -42,6 +42,7 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         ("address", "meta", "For the node's metadata, write `agent: { node_meta: { rack: r1 } }`."),
         ("agent", "port tags", "It belongs to a service, as in `services: { web: { port: 80, tags: [v1] } }`."),
         ("address", "name", "The host's key is its name. For another node name, write `agent: { node_name: … }`."),
+        ("agent", "site", "Move it below `servers`, `clients` or `load_balancers` of a datacenter."),
         ("agent", "pool", "Only `servers`, `clients` and their groups can be a pool."),
         (
             "config_dir",
