@@ -67,10 +67,13 @@ public sealed record UnitNeed(string Key, string Name, Value Source)
 
     public bool IsGroup => !Name.StartsWith('/');
 
+    /// <summary>Whether it is the directory of an <see cref="OutputLog"/>.</summary>
+    public bool IsForLog { get; private init; }
+
     /// <summary>What the inventory's <c>systemd</c> or <c>supervisor</c> names.</summary>
     public static IEnumerable<UnitNeed> ListFor(Agent agent)
     {
-        var directories = ListDirectories(agent).Where(need => !need.IsGroup && !Exists(agent, need.Name));
+        var directories = ListDirectories(agent).Where(need => !need.IsGroup && !Exists(agent, need));
         var groups = ListWords(agent, "Group", "SupplementaryGroups")
             .Where(need => need.IsGroup && need.Name != agent.Install.Group && need.Name != "root");
         return directories.Concat(groups).Where(need => !need.Name.Contains('%', StringComparison.Ordinal));
@@ -91,7 +94,7 @@ public sealed record UnitNeed(string Key, string Name, Value Source)
     private static IEnumerable<UnitNeed> ListDirectories(Agent agent)
     {
         foreach (var log in OutputLog.UsedBy(agent))
-            yield return new(log.Key, log.Directory + "/", log.Source);
+            yield return new(log.Key, log.Directory + "/", log.Source) { IsForLog = true };
         // A path with a minus sign may be missing. It doesn't start with a slash, so the caller drops it.
         foreach (var need in ListWords(agent, PathDirectives))
             yield return need with { Name = need.Name.TrimStart('+') };
@@ -111,9 +114,14 @@ public sealed record UnitNeed(string Key, string Name, Value Source)
         select new UnitNeed(key, word, value);
 
     /// <summary>Whether each machine has the directory, or gets it from a deployment or from systemd.</summary>
-    private static bool Exists(Agent agent, string directory)
+    private static bool Exists(Agent agent, UnitNeed need)
     {
-        var path = StandardDirectories.Current(directory).TrimEnd('/');
+        var path = StandardDirectories.Current(need.Name).TrimEnd('/');
+        if (StandardDirectories.IsOnEveryMachine(path))
+            return true;
+        // systemd opens a log before it creates the unit's RuntimeDirectory, which each stop deletes (tried with 252).
+        if (need.IsForLog && agent.Install.Systemd && StandardDirectories.IsBelow(path, "/run"))
+            return false;
         string[] created =
         [
             agent.Install.ConfigDir,
@@ -126,7 +134,6 @@ public sealed record UnitNeed(string Key, string Name, Value Source)
                 ListWords(agent, directive.Key).Select(word => $"{directive.Parent}/{word.Name}")
             ),
         ];
-        return StandardDirectories.IsOnEveryMachine(path)
-            || Array.Exists(created, own => StandardDirectories.IsBelow(own, path));
+        return Array.Exists(created, own => StandardDirectories.IsBelow(own, path));
     }
 }

@@ -14,7 +14,9 @@ internal sealed class UnitNeedNotCreated : LintRule
                     agent.SpanOf(need.Source),
                     $"`{need.Key}` needs {(need.IsGroup ? "the group " : "")}{need.Name.Truncate()}, which no "
                         + $"deployment creates. The agent doesn't start without it.",
-                    "Create it on each machine first."
+                    need.IsForLog
+                        ? "Put the log into a directory such as /var/log/consul, which a deployment creates."
+                        : "Create it on each machine first."
                 );
             // Only systemd can give a process a group that its user isn't in.
             if (!agent.Install.Systemd && UnitNeed.FindSocketGroup(agent) is { } group)
