@@ -14,6 +14,7 @@ public sealed class VirtualMachineTests(ITestOutputHelper log)
     [ConditionalTheory(Needs.Lab, "mmdebstrap", "mke2fs", "qemu-system-x86_64", "curl", "openssl")]
     [ConsulSince("1.21.4", "apparmor", "boot")]
     [ConsulSince("1.21.4", "selinux", "selinux-agent")]
+    [ConsulSince("1.21.4", "selinux", "selinux-nginx")]
     [ConsulSince("1.21.4", "selinux", "selinux-proxies")]
     public void a_host_works_in_a_real_machine(string version, string securityModule, string scenario)
     {

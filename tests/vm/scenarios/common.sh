@@ -65,6 +65,17 @@ reboot_machine() {
     await_end_of_boot
 }
 
+# The network starts only after all other units have had their first try.
+reboot_with_late_address() {
+    vm 'bash -e' <<'END'
+systemctl mask --quiet systemd-networkd-wait-online
+mkdir /etc/systemd/system/systemd-networkd.service.d
+printf '[Unit]\nAfter=multi-user.target\n' >/etc/systemd/system/systemd-networkd.service.d/late.conf
+sed 's/^Before=.*//' /usr/lib/systemd/system/systemd-networkd.service >/etc/systemd/system/systemd-networkd.service
+END
+    reboot_machine
+}
+
 # Usage: has_leader URL [OPTION OF curl...]
 has_leader() {
     curl --silent --max-time 10 "${@:2}" "$1/v1/status/leader" | grep -q 8300

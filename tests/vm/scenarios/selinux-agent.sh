@@ -26,6 +26,8 @@ install_host server1
 await 'The socket does not answer its group.' \
     vm 'runuser -u www-data -- curl -s --unix-socket /run/consul/http.sock consul/v1/status/leader | grep 8300'
 await 'dnsmasq does not answer over TCP.' vm 'dig +tcp +short @127.0.0.1 consul.service.consul | grep -x 10.0.0.1'
+# With some settings of the kernel, dnsmasq connects without that permission.
+vm 'semanage port -lC | grep -E "^dns_port_t +tcp .*8600"' || fail 'The policy does not let dnsmasq reach the agent.'
 vm 'grep -q "Consul agent running" /var/log/consul/consul.log' || fail 'The log is empty.'
 vm 'systemctl start consul-backup && ls /var/lib/consul-backup/*.snap' || fail 'No backup was saved.'
 step 'The server works.'

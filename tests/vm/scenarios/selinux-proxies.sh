@@ -48,13 +48,7 @@ relabeled=$(vm 'restorecon -Rv /etc /usr/local /run /var/lib/consulgen' | grep -
 [[ ! $relabeled ]] || fail "Files had the wrong label: $relabeled"
 
 step 'Reboot with a late address.'
-vm 'bash -e' <<'END'
-systemctl mask --quiet systemd-networkd-wait-online
-mkdir /etc/systemd/system/systemd-networkd.service.d
-printf '[Unit]\nAfter=multi-user.target\n' >/etc/systemd/system/systemd-networkd.service.d/late.conf
-sed 's/^Before=.*//' /usr/lib/systemd/system/systemd-networkd.service >/etc/systemd/system/systemd-networkd.service
-END
-reboot_machine
+reboot_with_late_address
 require_answers
 vm 'systemctl show -p After consul-haproxy | grep -q consul-lb-firewall' || fail 'HAProxy does not await its firewall.'
 (($(vm 'systemctl show --value -p NRestarts consul-keepalived') > 0)) || fail 'The address was not late.'
