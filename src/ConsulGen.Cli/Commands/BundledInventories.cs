@@ -25,11 +25,11 @@ internal sealed class BundledInventories
         foreach (var name in onDisk.Union(committed).Where(SkippedClusters.IsPlainFileName))
         {
             var bundle = LocalPath.Join(output, name);
-            var manifest = EarlierBuilds.ReadManifests(bundle).FirstOrDefault();
-            if (manifest is null && committed.Contains(name))
-                manifest = Manifest.Parse(git!.ReadText(LocalPath.Join(bundle, Manifest.FileName)) ?? "");
+            var path = EarlierBuilds.ReadManifests(bundle).FirstOrDefault()?.Inventory;
+            if (path is null && committed.Contains(name))
+                path = Manifest.Parse(git!.ReadText(LocalPath.Join(bundle, Manifest.FileName)) ?? "")?.Inventory;
             // The manifest of an inventory that is a directory doesn't have that directory's name.
-            if (manifest?.Inventory is { } path)
+            if (path is not null)
                 _paths[name] = path == "." ? name : path;
         }
     }

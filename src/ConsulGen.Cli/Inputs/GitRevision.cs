@@ -101,6 +101,14 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
         return [.. files.Select(file => LocalPath.GetRelativePath(".", file)).Distinct().Order(StringComparer.Ordinal)];
     }
 
+    /// <summary>The newest commit of the current branch that changed one of these files. Null if none did.</summary>
+    public GitRevision? FindLastCommit(IEnumerable<string> files, string inventory)
+    {
+        var relative = files.Select(file => LocalPath.GetRelativePath(RootOf(inventory), file));
+        var commit = QueryGit(inventory, ["--literal-pathspecs", "rev-list", "-1", "HEAD", "--", .. relative]);
+        return string.IsNullOrEmpty(commit) ? null : new GitRevision(commit, profile);
+    }
+
     /// <summary>The lines that the commit and the earlier ones of its branch have removed from a file.</summary>
     /// <param name="since">In UTC. It also reads the commits of the day before, because clocks differ.</param>
     public IEnumerable<string> ListRemovedLines(string file, DateTime since, string inventory)

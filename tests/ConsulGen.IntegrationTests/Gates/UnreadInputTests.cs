@@ -45,6 +45,25 @@ public sealed class UnreadInputTests : IDisposable
         Assert.False(Directory.Exists(_repository["secrets"]));
     }
 
+    [ConditionalFact("git", "ansible-inventory")]
+    public void an_export_does_not_cover_the_later_commits_of_its_branch()
+    {
+        _repository.Write("inventory.yml", FromAnsible);
+        foreach (var hosts in new[] { Hosts, Hosts + "s4 ansible_host=10.0.0.4\ns5 ansible_host=10.0.0.5\n" })
+        {
+            _repository.Write("ansible/hosts.ini", hosts);
+            Consulgen(0, "prepare --no-secrets");
+            Commit();
+        }
+
+        Assert.StartsWith("Safe", Consulgen(0, "check --base HEAD~"));
+
+        _repository.Write("ansible/hosts.ini", Hosts.Replace("10.0.0.", "10.9.0."));
+        Commit();
+
+        Assert.StartsWith("Not checked: Export the hosts again", Consulgen(0, "check --base HEAD~2"));
+    }
+
     [ConditionalFact("git")]
     public void without_arguments_it_checks_each_inventory_that_a_bundle_names()
     {
@@ -53,6 +72,10 @@ public sealed class UnreadInputTests : IDisposable
         File.AppendAllText(_repository["production.yml"], "\nagent: { bind_adr: x }");
         Assert.Matches("^Blocked: .*`production.yml`", Consulgen(1, "check --base HEAD"));
         Assert.Matches("^Blocked: .*`production.yml`", Consulgen(1, "check"));
+
+        var manifest = _repository["output/production/manifest.json"];
+        File.WriteAllLines(manifest, File.ReadAllLines(manifest).Where(line => !line.Contains("\"inventory\":")));
+        Assert.Matches("^Blocked: .*`production.yml`", Consulgen(1, "check --base HEAD"));
 
         File.Delete(_repository["production.yml"]);
         Directory.Delete(_repository["output/production"], recursive: true);
