@@ -198,6 +198,10 @@ public sealed class AgentLinter
         // Turn off the derived `primary_datacenter`. The first datacenter would otherwise get a value that its files
         // don't have.
         agent = Merge.Maps(MapValue.Derived(("primary_datacenter", new ScalarValue(ScalarKind.Null, "null"))), agent);
+        // Nothing is derived for a client whose servers the files don't show. Without a data directory, the files are
+        // only a part of its settings, and another part can have the join list.
+        if (!host.IsServer && agent["retry_join"] is null && agent["data_dir"] is not null)
+            agent = Merge.Maps(MapValue.Derived(("retry_join", new ScalarValue(ScalarKind.Null, "null"))), agent);
         var address = host.Agent["advertise_addr"] ?? host.Agent["bind_addr"];
         return Map(
             host.Span,

@@ -291,6 +291,18 @@ public sealed class LintAgentFilesTests : IDisposable
         Assert.Equal((1, 0), (Lint("hosts").ExitCode, Lint("hosts", "--baseline", "known.json").ExitCode));
     }
 
+    [Theory]
+    [InlineData("data_dir = \"/opt/consul\"", true)]
+    [InlineData("data_dir = \"/opt/consul\" retry_join = [\"consul.example.org\"]", false)]
+    [InlineData("node_name = \"a-part-of-the-settings\"", false)]
+    public void a_client_needs_a_join_list_also_without_the_files_of_its_servers(string text, bool isReported)
+    {
+        _scratch.Write("client/consul.hcl", $"bind_addr = \"10.0.1.1\" {text}");
+        var result = Lint("client");
+        Assert.Equal(0, result.ExitCode);
+        Assert.Equal(isReported, result.Out.Contains("warning no-join-address", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void the_release_decides_which_keys_exist()
     {

@@ -10,8 +10,8 @@ internal sealed class NoJoinAddress : DatacenterRule
     protected override void Check(Datacenter datacenter, Report report)
     {
         var agents = datacenter.Agents;
-        // Other rules report empty lists and pools.
-        if (agents.All(LanJoins.HasOnlyEmptyList))
+        // Other rules report empty lists, and agents that can't find a pool of servers.
+        if (agents.All(LanJoins.HasOnlyEmptyList) || datacenter.ServerPool is not null)
             return;
         // The author has removed the derived list with a value such as `retry_join: null`.
         var removed = agents.Select(agent => agent.DeclaredConfig["retry_join"]).FirstOrDefault(v => v is not null);
@@ -40,6 +40,5 @@ internal sealed class NoJoinAddress : DatacenterRule
             );
     }
 
-    private static bool LacksJoinList(Agent agent) =>
-        agent is { IsManaged: true, Pool: null } && !LanJoins.HasJoinList(agent);
+    private static bool LacksJoinList(Agent agent) => agent.IsManaged && !LanJoins.HasJoinList(agent);
 }
