@@ -75,7 +75,9 @@ internal sealed class HostDifferences(TopologyChange change)
             return new Difference(UnknownAddressKey, key.Path, key.Old, key.New);
         var isTlsFile = key.KeyPath.Name is "ca_file" or "ca_path" or "cert_file" or "key_file"
             && KeyEffects.IsTls(key.Path);
-        if (isTlsFile && old.Tls.IsOn && key.New is ScalarValue path && !IsInstalled(path.Text))
+        // An interface that loses its own file uses the default one.
+        var file = key.New ?? (key.KeyPath.Root == "tls" ? next.Config.At("tls", "defaults", key.KeyPath.Name) : null);
+        if (isTlsFile && old.Tls.IsOn && file is ScalarValue path && !IsInstalled(path.Text))
             return new Difference(ExternalTlsFileKey, key.Path, key.Old, key.New);
         return null;
 
