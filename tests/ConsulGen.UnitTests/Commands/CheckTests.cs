@@ -404,6 +404,7 @@ public sealed class CheckTests : IDisposable
         Consulgen(0, $"build {Shop} -o ./deploy/");
         var readme = File.ReadAllText(_repository["deploy/shop/README.md"]);
         Assert.Contains($"\nconsulgen apply {Shop} -o deploy\n", readme);
+        Assert.Contains($"`consulgen restore {Shop} -o deploy`", readme);
         Consulgen(0, "build shop.yml -o ../deploy --check", directory: "inventories");
         Commit();
         Assert.StartsWith("No change", Consulgen(0, "check --base HEAD -o deploy"));
