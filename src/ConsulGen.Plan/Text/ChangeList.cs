@@ -183,19 +183,23 @@ internal sealed class ChangeList(TopologyChange change, ValueText text, HashSet<
         return others == 0 ? rows : rows.Append(($"{path} of {Quantity.Format(others, "more host")}", "other values"));
     }
 
-    /// <summary>Puts the inventory's placeholders in place of a host's own address and name, if these stay.</summary>
+    /// <summary>Puts the inventory's placeholders in place of a host's own address and name.</summary>
     private static KeyChange UsePlaceholders(KeyChange key, HostChange host)
     {
-        if (host.Old?.Address != host.Host.Address || host.Old.Name != host.Host.Name)
+        if (host is not { Old: { } old, Host: var next })
             return key;
-        return key with { Old = Replace(key.Old), New = Replace(key.New) };
+        // A reviewer must see a new address or name once, and the items that a list gains and loses.
+        var isLongerText = key.New is ScalarValue { Text: var text } && text != next.Address && text != next.Name;
+        if (!isLongerText && (old.Address != next.Address || old.Name != next.Name))
+            return key;
+        return key with { Old = Replace(key.Old, old), New = Replace(key.New, next) };
 
-        Value? Replace(Value? value)
+        static Value? Replace(Value? value, Host owner)
         {
             if (value is null)
                 return null;
-            var withAddress = HostPairs.ReplaceWord(value, host.Host.Address, "${address}");
-            return HostPairs.ReplaceWord(withAddress, host.Host.Name, "${node_name}");
+            var withAddress = HostPairs.ReplaceWord(value, owner.Address, "${address}");
+            return HostPairs.ReplaceWord(withAddress, owner.Name, "${node_name}");
         }
     }
 
@@ -433,6 +437,8 @@ internal sealed class ChangeList(TopologyChange change, ValueText text, HashSet<
         if (value is null)
             return "not set";
         var formatted = text.Format(value);
-        return formatted.StartsWith('"') ? formatted[1..^1] : formatted;
+        return formatted.StartsWith('"')
+            ? formatted[1..^1].Replace("\\\"", "\"", StringComparison.Ordinal)
+            : formatted;
     }
 }

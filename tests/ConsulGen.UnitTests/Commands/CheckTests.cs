@@ -164,6 +164,7 @@ public sealed class CheckTests : IDisposable
         var comment = Consulgen(0, Check);
         Assert.Matches($@"^## ✅ Safe: .*`{Shop}`.*`{Test}`\)\.", comment);
         Assert.Single(Regex.Matches(comment, "30s -> 45s"));
+        Assert.Single(Regex.Matches(comment, "restarts nothing"));
         Assert.Contains($"It shares 1 change with `{Shop}`, as shown above.", comment);
 
         Edit("{ db:", "{ other:");

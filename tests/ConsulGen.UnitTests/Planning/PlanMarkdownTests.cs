@@ -67,6 +67,7 @@ public sealed partial class PlanMarkdownTests : IDisposable
     [Theory]
     [InlineData("Restart web[1:3] with `a *b* <c>`.", "Restart web[1:3] with `a *b* <c>`.")]
     [InlineData("Ask @someone", "Ask `@someone`")]
+    [InlineData("It says \"i/o timeout on a/b\".", "It says \"`i/o` timeout on `a/b`\".")]
     [InlineData("Open www.example.org", "Open `www.example.org`")]
     [InlineData("Open [this](that)", "Open `[this](that)`")]
     [InlineData("Review key a/b_c, and \\`<b>`.", "Review key `a/b_c`, and `\\<b>`.")]

@@ -41,7 +41,7 @@ internal static class GateComment
         return Shorten(verdicts + string.Concat(sections.Select(section => Shorten(section, limit))), MaxBytes);
 
         bool IsInHeading(InventoryResult inventory) =>
-            title.Contains(inventory.Heading.TrimEnd('.'), StringComparison.Ordinal);
+            title.Contains(inventory.Heading.Split(": ", 2)[^1].TrimEnd('.'), StringComparison.Ordinal);
 
         string FormatSection(InventoryResult inventory) =>
             FormatDetails(inventory, hasHeadings ? inventory.Heading : "", shown);

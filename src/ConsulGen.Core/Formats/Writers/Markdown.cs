@@ -40,8 +40,9 @@ public static class Markdown
         if (word == "->" || outsideCode.All(IsPlain))
             return word;
         var text = string.Concat(parts);
-        var name = text.TrimEnd('.', ',', ':', ';');
-        return Code(name) + text[name.Length..];
+        var start = text.Length - text.TrimStart('"').Length;
+        var end = Math.Max(start, text.TrimEnd('.', ',', ':', ';', '"').Length);
+        return text[..start] + Code(text[start..end]) + text[end..];
     }
 
     private static bool IsPlain(string word) =>
