@@ -164,6 +164,7 @@ public sealed class CheckTests : IDisposable
         var comment = Consulgen(0, Check);
         Assert.Matches($@"^## ✅ Safe: .*`{Shop}`.*`{Test}`\)\.", comment);
         Assert.Single(Regex.Matches(comment, "30s -> 45s"));
+        Assert.Single(Regex.Matches(comment, "restarts nothing"));
         Assert.Contains($"It shares 1 change with `{Shop}`, as shown above.", comment);
 
         Edit("{ db:", "{ other:");
@@ -404,6 +405,7 @@ public sealed class CheckTests : IDisposable
         Consulgen(0, $"build {Shop} -o ./deploy/");
         var readme = File.ReadAllText(_repository["deploy/shop/README.md"]);
         Assert.Contains($"\nconsulgen apply {Shop} -o deploy\n", readme);
+        Assert.Contains($"`consulgen restore {Shop} -o deploy`", readme);
         Consulgen(0, "build shop.yml -o ../deploy --check", directory: "inventories");
         Commit();
         Assert.StartsWith("No change", Consulgen(0, "check --base HEAD -o deploy"));
