@@ -38,6 +38,8 @@ public sealed class HintTests
     [InlineData("agent.log_level: WARN", "`agent: { log_level: … }`", "agent: { log_level: WARN }")]
     [InlineData("telemetry: {}", "Move it below `agent`.", "agent: { telemetry: { disable_hostname: true } }")]
     [InlineData("agent: { files: {} }", "Move it out of `agent`", "files: {}")]
+    [InlineData("agent: { unit: agent }", "`consul: { unit: … }`", "consul: { unit: agent }")]
+    [InlineData("agent: { user: agent }", "`consul: { user: … }`", "consul: { user: agent }")]
     [InlineData("groups: { web: {} }", "`servers` or `clients`", "")]
     [InlineData("queries: { web: { service: web } }", "`prepared_queries`", "prepared_queries: { a: { service: a } }")]
     [InlineData("format: json", "`consul: { config_format: json }`", "consul: { config_format: json }")]

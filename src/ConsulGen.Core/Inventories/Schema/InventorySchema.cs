@@ -45,20 +45,30 @@ public sealed class InventorySchema
 
     /// <summary>The <c>default</c> of a key, such as <c>prometheus.jobs.NAME.consul_labels</c>.</summary>
     /// <exception cref="KeyNotFoundException">The schema has no such key, or no default for it.</exception>
-    public static JsonElement DefaultOf(string path)
+    public static JsonElement DefaultOf(string path) => Find(path).GetProperty("x-default");
+
+    /// <summary>Whether the mapping at a path, such as <c>consul</c>, can have the key.</summary>
+    /// <exception cref="KeyNotFoundException">The schema has no such mapping.</exception>
+    public static bool HasKey(string path, string key) =>
+        Resolve(Find(path)).GetProperty("properties").TryGetProperty(key, out _);
+
+    private static JsonElement Find(string path)
     {
         var schema = CompactFile;
         foreach (var key in path.Split('.'))
         {
-            if (schema.TryGetProperty("$ref", out var reference))
-                schema = CompactFile.GetProperty("definitions").GetProperty(NameOf(reference));
             schema = key == SchemaPlace.AnyName
-                ? schema.GetProperty("additionalProperties")
-                : schema.GetProperty("properties").GetProperty(key);
+                ? Resolve(schema).GetProperty("additionalProperties")
+                : Resolve(schema).GetProperty("properties").GetProperty(key);
         }
 
-        return schema.GetProperty("x-default");
+        return schema;
     }
+
+    private static JsonElement Resolve(JsonElement schema) =>
+        schema.TryGetProperty("$ref", out var reference)
+            ? CompactFile.GetProperty("definitions").GetProperty(NameOf(reference))
+            : schema;
 
     private static JsonElement ParseResource(string name) => JsonDocument.Parse(Resources.Bytes(name)).RootElement;
 

@@ -75,6 +75,8 @@ internal sealed class UnknownAgentKey : LintRule
             return "If this is a configuration entry, move all its keys to `config_entries`, outside `agent`.";
         if (visit.Prefix.Length == 0 && LevelKey.Find(visit.Entry.Key) is not null)
             return "This is a key of ConsulGen. Move it out of `agent`, and put it beside it.";
+        if (visit.Prefix.Length == 0 && InventorySchema.HasKey("consul", visit.Entry.Key))
+            return $"This is a key of ConsulGen. Write `consul: {{ {visit.Entry.Key}: … }}` beside `agent`.";
         if (IsTenancyKey(visit))
             return "Remove it. Only Consul Enterprise has this key.";
         if (visit is { Prefix: "service." or "check.", Entry.Key: "datacenter" })
