@@ -13,16 +13,18 @@ internal sealed class PublicAddressWithoutFirewall : LintRule
     public override void Check(Topology topology, Report report)
     {
         var exposed = topology
-            .Agents.Where(agent => agent is { IsManaged: true, Firewall: null, Pool: null } && IsPublic(agent.Address))
-            .Where(agent => Listening.AddressFromOutside(agent, "serf_lan") == agent.Address)
+            .Agents.Where(agent => agent is { IsManaged: true, Firewall: null, Pool: null })
+            .Where(agent => Listening.AddressFromOutside(agent, "serf_lan") is { } address && IsPublic(address))
             .ToList();
         if (exposed is [var first, ..])
             report(
                 first.Span,
                 $"Consul listens on the public address of {HostList.Summarize(exposed)}. Unless a firewall blocks its "
                     + $"ports, everyone on the internet can reach them.",
-                "Set each host's `address` to a private one, or name its variable in `hosts_from.address`. Or add "
-                    + "`firewall: nftables`."
+                IsPublic(first.Address)
+                    ? "Set each host's `address` to a private one, or name its variable in `hosts_from.address`. Or "
+                        + "add `firewall: nftables`."
+                    : "Remove `agent.bind_addr`, or add `firewall: nftables`."
             );
     }
 
