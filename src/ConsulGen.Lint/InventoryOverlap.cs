@@ -16,15 +16,17 @@ public static class InventoryOverlap
         join twin in other.Agents on EndpointOf(agent) equals EndpointOf(twin)
         select (agent, twin);
 
+    /// <summary>Those of the pairs in which both inventories would install an agent on one machine.</summary>
+    public static IEnumerable<(Agent Own, Agent Other)> FindConflicts(Topology own, Topology other) =>
+        Find(own, other).Where(pair =>
+            pair.Own.IsManaged && pair.Other.IsManaged && !Address.IsLoopback(pair.Own.Address)
+        );
+
     /// <summary>Reports the first shared agent for each other inventory, unless only one manages it.</summary>
     public static void Report(Topology topology, IEnumerable<Topology> others, FindingBag findings)
     {
         foreach (var other in others)
-        {
-            var shared = Find(topology, other).Where(pair =>
-                pair.Own.IsManaged && pair.Other.IsManaged && !Address.IsLoopback(pair.Own.Address)
-            );
-            foreach (var (agent, twin) in shared.Take(1))
+            foreach (var (agent, twin) in FindConflicts(topology, other).Take(1))
                 findings.Add(
                     Rule,
                     agent.AddressSpan,
@@ -32,7 +34,6 @@ public static class InventoryOverlap
                         + $"{EndpointOf(agent)}.",
                     "Correct the address. If both agents run on one machine, give one of them a `port_offset`."
                 );
-        }
     }
 
     private static string EndpointOf(Agent agent) => Address.WithPort(agent.Address, agent.Ports.SerfLan);

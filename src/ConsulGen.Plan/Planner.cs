@@ -220,7 +220,7 @@ public sealed record PlanSettings
     /// <summary>The emitter with which <see cref="CommittedBundle"/> would be built today.</summary>
     public IDeployEmitter? DeployEmitter { get; init; }
 
-    /// <summary>The inputs that have changed, and that the plan can't read, such as an Ansible inventory.</summary>
+    /// <summary>Changes outside this inventory that affect it, such as those of an Ansible inventory.</summary>
     public ImmutableArray<UncheckedChange> Unread { get; init; } = [];
 
     /// <summary>The indexes of the clusters whose secrets are in Git.</summary>

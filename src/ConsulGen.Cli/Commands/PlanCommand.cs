@@ -116,7 +116,9 @@ internal static class PlanCommand
             ChangedPaths = changedPaths,
             DeployEmitter = new DeployEmitter(),
             Secrets = [.. committed?.ReadSecrets(pair) ?? []],
-            Unread = git is null ? [] : [.. StaleExports.Find(pair, git, options.Output)],
+            Unread = git is null
+                ? []
+                : [.. StaleExports.Find(pair, git, options.Output), .. MovedMachines.Find(pair)],
             Today = options.Today,
         };
         var plan = Planner.CreatePlan(pair.Old, pair.New, settings);

@@ -17,6 +17,9 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
     /// <summary>The path of the old version, which differs after a move.</summary>
     public string OldPath { get; private init; } = InventoryPath;
 
+    /// <summary>The changes of the other inventories that are checked together with this one.</summary>
+    public ImmutableArray<InventoryChange> Others { get; private init; } = [];
+
     /// <summary>Pairs the inventories on disk with those of a revision, also if their files were renamed.</summary>
     /// <param name="patterns">Paths, which can have <c>*</c> and <c>?</c>.</param>
     /// <exception cref="InputException">Git can't answer, or an inventory can't be read.</exception>
@@ -44,6 +47,7 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
         {
             Old = change.Old?.CompareWith(oldOnes),
             New = change.New?.CompareWith(newOnes),
+            Others = [.. changes.Where(other => other.InventoryPath != change.InventoryPath)],
         });
     }
 

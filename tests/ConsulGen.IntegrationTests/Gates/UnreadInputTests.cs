@@ -92,6 +92,24 @@ public sealed class UnreadInputTests : IDisposable
         Assert.StartsWith("No change", Consulgen(0, "check inventory.yml --base HEAD"));
     }
 
+    [ConditionalFact("git")]
+    public void a_machine_that_moves_to_another_inventory_needs_an_order_of_deployments()
+    {
+        static string WithClient(string servers) =>
+            servers.Replace("dc1: {", "dc1: { clients: { hosts: { web1: { address: 10.9.0.1 } } },");
+
+        var staging = Servers.Replace("10.0.", "10.2.");
+        _repository.Write("inventories/prod.yml", Servers);
+        _repository.Write("inventories/staging.yml", WithClient(staging));
+        Commit();
+
+        _repository.Write("inventories/staging.yml", staging);
+        Assert.StartsWith("Safe", Consulgen(0, "check --no-bundle --base HEAD"));
+
+        _repository.Write("inventories/prod.yml", WithClient(Servers));
+        Assert.Matches("^Not checked: .*Deploy staging before prod", Consulgen(0, "check --no-bundle --base HEAD"));
+    }
+
     [Theory]
     [InlineData("policies: { team: { file: SIDE.hcl } }", "policy team")]
     [InlineData("policies: { a: { file: new.hcl }, b: { file: old.hcl } }, roles: { ci: { policies: [OWN] } }", "role")]
