@@ -113,7 +113,6 @@ public static class InventoryCompiler
     public static void LoadTables()
     {
         _ = LevelKey.All;
-        _ = new InventorySchema();
         _ = AgentKeys.Instance;
         _ = RuleCatalog.All;
         _ = KnownIssue.All;

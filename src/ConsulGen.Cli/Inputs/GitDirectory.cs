@@ -10,6 +10,7 @@ internal sealed class GitDirectory : ICommittedBundle
     private const long MaxBytes = 64 * 1024 * 1024;
 
     private const int ModeDigits = 6;
+    private const int BufferSize = 16 * 1024;
 
     // Each thread keeps its own, because creating one takes longer than hashing a small file.
     private static readonly ThreadLocal<IncrementalHash> Sha1 = CreateForEachThread(HashAlgorithmName.SHA1);
@@ -79,18 +80,15 @@ internal sealed class GitDirectory : ICommittedBundle
 
     private static IEnumerable<string> SplitAtNulls(Stream stream)
     {
-        using var reader = new StreamReader(stream, Encoding.UTF8, false, bufferSize: 64 * 1024, leaveOpen: true);
-        var field = new StringBuilder();
-        for (var next = reader.Read(); next >= 0; next = reader.Read())
+        using var reader = new StreamReader(stream, Encoding.UTF8, false, BufferSize, leaveOpen: true);
+        var buffer = new char[BufferSize];
+        var unfinished = "";
+        while (reader.Read(buffer) is > 0 and var count)
         {
-            if (next != '\0')
-            {
-                field.Append((char)next);
-                continue;
-            }
-
-            yield return field.ToString();
-            field.Clear();
+            var fields = string.Concat(unfinished, buffer.AsSpan(0, count)).Split('\0');
+            unfinished = fields[^1];
+            foreach (var field in fields[..^1])
+                yield return field;
         }
     }
 

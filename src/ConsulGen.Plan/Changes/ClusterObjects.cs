@@ -92,23 +92,31 @@ internal sealed class ClusterObjects(TopologyChange change)
         var old = List(change.Old).Select(o => MoveToNewPrimary(o, change));
         old = old.Where(o => !AclTypes.Contains(o.Type) || remaining.Contains(o.Scope));
         old = old.Where(o => o.Type is not (Key or Query or Peer or Entry) || IsKept(o.Scope));
-        var before = ById(old);
-        var after = ById(List(change.New));
+        var before = old.DistinctBy(IdOf).ToDictionary(IdOf);
+        // Each host has a token, and few of them change. So keep only the new objects that differ.
+        var after = new Dictionary<(string, string, string), ClusterObject>();
+        foreach (var item in List(change.New).DistinctBy(IdOf))
+        {
+            if (Differs(before.GetValueOrDefault(IdOf(item)), item, change.HasFiles))
+                after[IdOf(item)] = item;
+            else
+                before.Remove(IdOf(item));
+        }
+
         var ids = before.Keys.Union(after.Keys);
         var pairs = ids.Select(id => (Old: before.GetValueOrDefault(id), New: after.GetValueOrDefault(id)));
-        return [.. pairs.Where(pair => Differs(pair.Old, pair.New, change.HasFiles))];
+        // A deployment never deletes a key with `once`.
+        return [.. pairs.Where(pair => pair.New is not null || !pair.Old!.IsCreatedOnce)];
 
         bool IsKept(string datacenter) => datacenter.Length == 0 || change.Datacenter(datacenter)?.New is not null;
     }
 
-    /// <summary>Whether a deployment writes or deletes the object, or a policy gives it other rights.</summary>
-    private static bool Differs(ClusterObject? old, ClusterObject? next, bool hasTexts)
+    /// <summary>Whether a deployment writes the object, or a policy gives it other rights.</summary>
+    private static bool Differs(ClusterObject? old, ClusterObject next, bool hasTexts)
     {
         if (old is null)
             return true;
-        // A deployment neither deletes nor updates a key with `once`.
-        if (next is null)
-            return !old.IsCreatedOnce;
+        // A deployment never updates a key with `once`.
         if (next.IsCreatedOnce)
             return false;
         if (hasTexts ? old.WriteText() != next.WriteText() : !ValueComparison.AreEqual(old.Body, next.Body))
@@ -129,23 +137,17 @@ internal sealed class ClusterObjects(TopologyChange change)
         return hasCopy ? old with { Scope = onlyAcl.Primary } : old;
     }
 
-    private static Dictionary<(string, string, string), ClusterObject> ById(IEnumerable<ClusterObject> objects)
-    {
-        var byId = new Dictionary<(string, string, string), ClusterObject>();
-        foreach (var item in objects)
-            byId.TryAdd((item.Type, item.Scope, item.Type is Key or Query ? item.PruneName : item.Name), item);
-        return byId;
-    }
+    private static (string, string, string) IdOf(ClusterObject item) =>
+        (item.Type, item.Scope, item.Type is Key or Query ? item.PruneName : item.Name);
 
     private static IEnumerable<ClusterObject> List(Topology topology) =>
-        [
-            .. topology.RequiredSecrets.Acl.SelectMany(acl => List(acl, new TokenResolver(acl, topology))),
-            .. topology.ConfigEntries.Select(FromEntry),
-            .. topology.ExternalServices.Select(FromExternalService),
-            .. topology.KvPairs.Select(pair => FromKey(pair, topology)),
-            .. topology.PreparedQueries.Select(query => FromQuery(query, topology)),
-            .. PeeringSide.Find(topology).Select(FromPeering),
-        ];
+        topology
+            .RequiredSecrets.Acl.SelectMany(acl => List(acl, new TokenResolver(acl, topology)))
+            .Concat(topology.ConfigEntries.Select(FromEntry))
+            .Concat(topology.ExternalServices.Select(FromExternalService))
+            .Concat(topology.KvPairs.Select(pair => FromKey(pair, topology)))
+            .Concat(topology.PreparedQueries.Select(query => FromQuery(query, topology)))
+            .Concat(PeeringSide.Find(topology).Select(FromPeering));
 
     private static ClusterObject FromEntry(ConfigEntry entry) =>
         new(Entry, entry.Datacenter ?? "", Describe(entry), $"entry:{entry.Kind}/{NameOf(entry)}")

@@ -21,11 +21,11 @@ internal sealed class TemplateMapping(object source, string path) : FluidValue
     public IEnumerable<(string Key, FluidValue Value)> Entries =>
         source is MapValue map
             ? map.Entries.Where(e => e.Value is not SecretValue).Select(e => (e.Key, Convert(e.Value, e.Key)))
-            : Getters.Select(getter => (getter.Key, Convert(getter.Value.Invoke(source), getter.Key)));
+            : Getters.Select(getter => (getter.Key, Convert(getter.Value.Value.Invoke(source), getter.Key)));
 
     public override FluidValues Type => FluidValues.Dictionary;
 
-    private SortedList<string, MethodInvoker> Getters => ModelProperties.Of((ITemplateModel)source);
+    private SortedList<string, Lazy<MethodInvoker>> Getters => ModelProperties.Of((ITemplateModel)source);
 
     /// <summary>Converts the value to Fluid's own types, which its JSON filter needs.</summary>
     public static FluidValue ToFluidTypes(FluidValue value, TemplateOptions options) =>
@@ -107,7 +107,7 @@ internal sealed class TemplateMapping(object source, string path) : FluidValue
     {
         if (source is MapValue map)
             return map[name] is { } value and not SecretValue ? Convert(value, name) : null;
-        return Getters.TryGetValue(name, out var getter) ? Convert(getter.Invoke(source), name) : null;
+        return Getters.TryGetValue(name, out var getter) ? Convert(getter.Value.Invoke(source), name) : null;
     }
 
     private string PathOf(string name) => path.Length == 0 ? name : $"{path}.{name}";
