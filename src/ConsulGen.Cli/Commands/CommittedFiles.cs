@@ -21,7 +21,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         var isElsewhere = output == CommandOptions.DefaultOutput && !Directory.Exists(output);
         var bundles = isElsewhere ? Resolve(FindProjectDirectory(change), output) : output;
         var directory = OpenOldDirectory(LocalPath.Join(bundles, old.Name), change);
-        return directory?.Paths.Contains(Manifest.FileName) is true ? directory : null;
+        return directory?.Has(Manifest.FileName) is true ? directory : null;
     }
 
     /// <summary>The indexes of each cluster whose secrets are in Git, before or after the change.</summary>
@@ -102,7 +102,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
     {
         var hasPrivateFiles = files.Exists(file => file.Name == SecretFiles.StateKey && File.Exists(file.Path));
         return from file in files
-               let wasCommitted = oldFiles?.Paths.Contains(file.OldPath) is true
+               let wasCommitted = oldFiles?.Has(file.OldPath) is true
                where wasCommitted || (hasPrivateFiles && file.Name != SecretFiles.CaKey)
                where !File.Exists(file.Path)
                select file.Name;
@@ -121,7 +121,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         // Git finds the few candidates fast. They include files that have only moved, or got another mode.
         var candidates = git.ListChangedFiles(directory, inventory);
         return files
-            .Where(file => oldFiles.Paths.Contains(file.OldPath) && File.Exists(file.Path))
+            .Where(file => oldFiles.Has(file.OldPath) && File.Exists(file.Path))
             .ToDictionary(file => file.Name, IsChanged);
 
         bool IsChanged(ListedFile file) =>

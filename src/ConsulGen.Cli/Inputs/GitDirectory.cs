@@ -17,9 +17,9 @@ internal sealed class GitDirectory : ICommittedBundle
     private static readonly ThreadLocal<IncrementalHash> Sha256 = CreateForEachThread(HashAlgorithmName.SHA256);
 
     /// <summary>The object name of each file by its path. Null for a link or a submodule.</summary>
-    private readonly Dictionary<string, string?> _objects = [];
+    private readonly Dictionary<SplitPath, string?> _objects = [];
 
-    /// <summary>Each object name once. Most files of a host are equal to those of other hosts.</summary>
+    /// <summary>Each object name and each part of a path once. Hosts have the same paths, and many equal files.</summary>
     private readonly HashSet<string> _names = [];
 
     private readonly GitRunner _runGit;
@@ -49,16 +49,17 @@ internal sealed class GitDirectory : ICommittedBundle
     /// <exception cref="InputException">Git has failed.</exception>
     public delegate byte[] GitRunner(string[] arguments, string input = "", Action<Stream>? readOutput = null);
 
-    public IEnumerable<string> Paths => _objects.Keys;
+    public IEnumerable<string> Paths => _objects.Keys.Select(path => path.Host + path.Rest);
+
+    /// <summary>Whether the commit has a file, a link or a submodule at this path.</summary>
+    public bool Has(string path) => _objects.ContainsKey(SplitPath.Parse(path));
 
     public bool Contains(BundleFile file) =>
-        _objects.GetValueOrDefault(file.Path) is { } name && name == ComputeObjectName(file.Content.Bytes, name.Length);
+        FindObject(file.Path) is { } name && name == ComputeObjectName(file.Content.Bytes, name.Length);
 
     public Dictionary<string, string> Read(IEnumerable<string> paths)
     {
-        var wanted = paths
-            .Where(path => _objects.GetValueOrDefault(path) is not null)
-            .ToLookup(path => _objects[path]!);
+        var wanted = paths.Where(path => FindObject(path) is not null).ToLookup(path => FindObject(path)!);
         var texts = new Dictionary<string, string>();
         if (wanted.Count == 0)
             return texts;
@@ -77,6 +78,8 @@ internal sealed class GitDirectory : ICommittedBundle
 
         return texts;
     }
+
+    private string? FindObject(string path) => _objects.GetValueOrDefault(SplitPath.Parse(path));
 
     private static IEnumerable<string> SplitAtNulls(Stream stream)
     {
@@ -110,7 +113,8 @@ internal sealed class GitDirectory : ICommittedBundle
     {
         if (path.Length <= _prefixLength)
             return;
-        var relative = path[_prefixLength..].ToString();
+        var (host, rest) = SplitPath.Parse(path[_prefixLength..]);
+        var relative = new SplitPath(Intern(host), Intern(rest));
         if (mode is "000000")
             _objects.Remove(relative);
         else
@@ -156,5 +160,15 @@ internal sealed class GitDirectory : ICommittedBundle
         }
 
         return selected;
+    }
+
+    /// <summary>A path, split before <c>/rootfs/</c> so that hosts can share the rest of it.</summary>
+    private readonly record struct SplitPath(string Host, string Rest)
+    {
+        public static SplitPath Parse(ReadOnlySpan<char> path)
+        {
+            var end = Math.Max(0, path.IndexOf("/rootfs/", StringComparison.Ordinal));
+            return new(path[..end].ToString(), path[end..].ToString());
+        }
     }
 }
