@@ -19,7 +19,7 @@ internal sealed class GitDirectory : ICommittedBundle
     /// <summary>The object name of each file by its path. Null for a link or a submodule.</summary>
     private readonly Dictionary<SplitPath, string?> _objects = [];
 
-    /// <summary>Each object name and each part of a path once. Hosts have the same paths, and many equal files.</summary>
+    /// <summary>Each object name and each part of a path once, because hosts share most of them.</summary>
     private readonly HashSet<string> _names = [];
 
     private readonly GitRunner _runGit;
