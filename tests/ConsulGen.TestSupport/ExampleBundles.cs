@@ -11,6 +11,7 @@ internal static class ExampleBundles
     private static readonly Lazy<string> Root = new(() =>
     {
         var directory = Path.Join(AppContext.BaseDirectory, "examples");
+        using var otherProcessesWait = WaitForLock($"{directory}.lock");
         foreach (var name in Names)
             new BundleWriter(directory).Write(Inputs.Built(Compile(name), vendor: true), force: true);
         return directory;
@@ -32,5 +33,16 @@ internal static class ExampleBundles
                 : File.ReadAllText(Repository.PathOf($"inventories/{name}.yml"));
         var input = InventoryFiles.FromText($"{name}.yml", yaml) with { ParentName = "inventories" };
         return InventoryCompiler.Compile(input);
+    }
+
+    /// <summary>CI and the labs run several test processes, and a second build of a bundle fails at once.</summary>
+    private static LockFile WaitForLock(string path)
+    {
+        while (true)
+        {
+            if (LockFile.TryTake(path) is { } taken)
+                return taken;
+            Thread.Sleep(100);
+        }
     }
 }
