@@ -77,6 +77,24 @@ class Locking(Case):
         self.assertEqual([self.lock("a", "take"), self.lock("b", "take"), self.lock("b", "release")], [None, "a", "a"])
         self.assertEqual([self.lock("a", "release"), self.lock("b", "take")], [None, None])
 
+    def test_a_released_lock_leaves_no_file(self):
+        self.lock("a", "take")
+        self.lock("a", "release")
+        self.assertEqual(list(self.directory.glob("*.lock")), [])
+
+    def test_a_run_that_waited_for_a_release_does_not_lock_the_deleted_file(self):
+        self.lock("a", "take")
+        flock = fcntl.flock
+
+        def wait_for_release(descriptor, operation):
+            with mock.patch("fcntl.flock", flock):
+                self.lock("a", "release")
+            flock(descriptor, operation)
+
+        with mock.patch("fcntl.flock", wait_for_release):
+            self.assertIsNone(self.lock("b", "take"))
+        self.assertEqual(self.lock("c", "take"), "b")
+
     def test_whoever_lost_the_lock_must_stop(self):
         self.lock("a", "take")
         self.assertEqual([self.lock("b", "take", replaces="a"), self.lock("a", "keep")], [None, "b"])

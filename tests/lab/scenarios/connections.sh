@@ -83,7 +83,7 @@ pkill -KILL -x ssh
 wait "$run" || succeeds launch apply --yes
 check_promise
 eventually has_no_relays
-for server in server1 server2 server3; do [[ ! $(on $server 'cat /var/lib/consulgen/prod.lock') ]]; done
+for server in server1 server2 server3; do on $server 'test ! -e /var/lib/consulgen/prod.lock'; done
 
 title 'a killed run leaves no process, and its locks expire within a minute'
 start_restart

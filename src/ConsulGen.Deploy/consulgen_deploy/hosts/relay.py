@@ -459,12 +459,19 @@ def has_address(address: str) -> bool:
     return False
 
 
+def lock_path(bundle: str) -> str:
+    return "{}/{}.lock".format(DIRECTORY, bundle)
+
+
 def open_lock(bundle: str) -> IO[str]:
     """Opens the lock file. No other process of the relay gets the file until it is closed."""
-    os.makedirs(DIRECTORY, 0o700, exist_ok=True)
-    descriptor = os.open("{}/{}.lock".format(DIRECTORY, bundle), os.O_RDWR | os.O_CREAT, 0o600)
-    fcntl.flock(descriptor, fcntl.LOCK_EX)
-    return open(descriptor, "r+")
+    while True:
+        os.makedirs(DIRECTORY, 0o700, exist_ok=True)
+        descriptor = os.open(lock_path(bundle), os.O_RDWR | os.O_CREAT, 0o600)
+        fcntl.flock(descriptor, fcntl.LOCK_EX)
+        if os.fstat(descriptor).st_nlink > 0:
+            return open(descriptor, "r+")
+        os.close(descriptor)  # The process that we waited for has deleted this file.
 
 
 def may_use_lock(current: Json, holder: Json, action: str, now: float) -> bool:
@@ -484,7 +491,7 @@ def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
 
     Otherwise, it returns the lock's current holder, which is empty if there is none.
     """
-    if action != "take" and not os.path.exists("{}/{}.lock".format(DIRECTORY, bundle)):
+    if action != "take" and not os.path.exists(lock_path(bundle)):
         return {}
     with open_lock(bundle) as file:
         try:
@@ -493,9 +500,12 @@ def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
             current = {}
         if not may_use_lock(current, holder, action, time.time()):
             return current and dict(current, expires_in=int(current["expires"] - time.time()))
-        file.seek(0)
-        file.truncate()
-        if action != "release":
+        if action == "release":
+            # The machine may have nothing installed, and then no later removal would delete the file.
+            os.remove(lock_path(bundle))
+        else:
+            file.seek(0)
+            file.truncate()
             seconds = ORPHAN_SECONDS if action == "shorten" else LOCK_SECONDS
             json.dump(dict(holder, expires=time.time() + seconds), file)
     return None
