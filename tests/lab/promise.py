@@ -159,6 +159,18 @@ def check_agent(host):
     expect(f"{host.node}: services", found & (names | external) if host.get("app_file") else found, names | external)
 
 
+def check_gossip_keys(host):
+    # Consul asks all members through gossip, and fails if that misses one. With eight servers, it has missed one three
+    # times in a row.
+    for _ in range(10):
+        pools = host.ask("operator/keyring")
+        if pools:
+            keys = {key for pool in pools for key in pool["Keys"]}
+            expect(f"{host.datacenter} has other gossip keys", keys == {secret(host.secrets, "gossip.key")})
+            return
+    problems.append(f"{host.datacenter}: the keyring can't be read")
+
+
 def check_datacenter(agents, all_agents):
     servers = [host for host in agents if host.role == "server"]
     first = (servers or agents)[0]
@@ -172,10 +184,7 @@ def check_datacenter(agents, all_agents):
     federated = {host.datacenter for host in all_agents if host.secrets == first.secrets}
     expect(f"{first.datacenter}: datacenters", set(first.ask("catalog/datacenters")), federated)
     if (first.secrets / "gossip.key").exists():
-        # Consul asks all members through gossip, and fails if one answers late.
-        pools = first.ask("operator/keyring") or first.ask("operator/keyring") or first.ask("operator/keyring")
-        keys = {key for pool in pools for key in pool["Keys"]}
-        expect(f"{first.datacenter} has other gossip keys", keys == {secret(first.secrets, "gossip.key")})
+        check_gossip_keys(first)
     if first.get("backup"):
         directory = re.search(r"^dir=(.*)", (first.path / f"rootfs{first.backup}").read_text(), re.MULTILINE)[1]
         saved = [
