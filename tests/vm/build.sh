@@ -110,6 +110,8 @@ END
 install_debian_policy() {
     (cd -- "$root/tmp" && apt-get -qq download selinux-policy-default/bookworm)
     inside sh -c 'dpkg -i /tmp/*.deb >/dev/null && rm /tmp/*.deb'
+    # Because systemd-resolved is installed, dnsmasq would watch a file in /run/dnsmasq, which this policy denies.
+    echo IGNORE_RESOLVCONF=yes >>"$root/etc/default/dnsmasq"
 }
 
 # Debian's wrappers and paths would cause denials that a Red Hat host doesn't have.

@@ -7,6 +7,7 @@
 
 readonly NGINX_CONF=/etc/nginx/nginx.conf
 readonly NGINX_ERROR_LOG=/var/log/nginx/error.log
+readonly NGINX_PID_FILE=/run/nginx.pid
 
 # What read_nginx_file finds in the configuration as it will be after the change.
 nginx_files=()
@@ -20,9 +21,20 @@ server_contexts=()
 server_listens=() # the arguments of each `listen`, one in each line
 server_names=()   # the names in lower case, with a space before and after each
 
+# Tests the installed files, and prints nginx's errors.
+# If nginx is stopped, its test creates an empty PID file. With Debian's policy for SELinux, that file gets a label with
+# which nginx can't start, so this deletes it again.
+test_nginx() {
+    local had_pid_file='' exit_code=0
+    if [[ -e $NGINX_PID_FILE ]]; then had_pid_file=1; fi
+    nginx -t -q 2>&1 || exit_code=$?
+    if [[ ! $had_pid_file && ! -s $NGINX_PID_FILE ]]; then rm -f $NGINX_PID_FILE; fi
+    return "$exit_code"
+}
+
 # Tests the installed files, and then reloads nginx, or starts it if it is stopped. Sets proxy_error.
 reload_or_start_nginx() {
-    proxy_error=$(nginx -t -q 2>&1) || return 1
+    proxy_error=$(test_nginx) || return 1
     if systemctl is-active --quiet nginx; then reload_proxy nginx; else restart_proxy nginx; fi
 }
 
@@ -30,7 +42,7 @@ reload_or_start_nginx() {
 validate_nginx() {
     local path output
     # An error in one of our own files must not prevent its repair.
-    if ! output=$(nginx -t -q 2>&1) && ! has_installed_nginx_file; then
+    if ! output=$(test_nginx) && ! has_installed_nginx_file; then
         fail "nginx rejects its current configuration. Nothing was changed. Fix it first: $output"
     fi
     read_nginx_file $NGINX_CONF 0

@@ -131,6 +131,8 @@ change_selinux_policy() {
         allow)
             module=$work_dir/$(name_selinux_module "${@:2}").cil
             echo "(optional consulgen (allow $2 $3 (${4}_socket ($5))))" >"$module"
+            # Debian's policy doesn't let semodule read work_dir's files, so this one gets the label of semodule's own.
+            chcon --reference=/var/lib/selinux "$module" 2>/dev/null || true
             semodule -i "$module"
             ;;
     esac

@@ -48,7 +48,8 @@ check_boot() {
     if vm 'journalctl -b | grep -E "ordering cycle|Dependency failed"'; then fail 'systemd skipped a job.'; fi
     require_start_after consul-firewall.service
     require_start_after data.mount
-    [[ $(vm 'systemctl show --value -p NRestarts consul') == 0 ]] || fail 'Consul needed several attempts.'
+    [[ $(vm 'systemctl show --value -p NRestarts consul') == 0 ]] ||
+        fail "Consul needed several attempts: $(vm 'journalctl -b -u consul | grep -v "\[INFO\]"')"
     # The API listens on all addresses, so only the firewall keeps this caller out.
     vm 'curl -s 10.0.0.1:8500/v1/status/leader | grep -q 8300' || fail 'The API does not listen.'
     if curl --silent --max-time 3 10.0.0.1:8500/v1/status/leader; then fail 'The API is open to everyone.'; fi

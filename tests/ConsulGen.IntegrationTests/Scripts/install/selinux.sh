@@ -8,6 +8,7 @@ run check | sed 's/ Nothing was changed.*//'
 sed -i '1i include /etc/nginx/modules-enabled/*.conf;' /etc/nginx/nginx.conf
 run check | sed 's/ Nothing was changed.*//'
 echo 'load_module /usr/lib/nginx/modules/ngx_stream_module.so;' >/etc/nginx/modules-enabled/50.conf
+if [[ -e /run/nginx.pid ]]; then echo 'A check has left a PID file.'; fi
 touch /root/booleans
 printf '%s\n' 'other_port_t tcp 80, 8499-8501' 'unreserved_port_t tcp 1024-32767' >/root/ports
 program selinuxenabled true
