@@ -15,8 +15,9 @@ register() { # PLACE...
     local place service='"Name": "shop", "Address": "10.255.255.254", "Port": 8080'
     local http='"Check": {"HTTP": "http://10.255.255.254:8080/health", "Interval": "2s"}' ttl='"Check": {"TTL": "1h"}'
     for place; do
-        put "$place" service/register -d "{\"ID\": \"shop-$place-http\", $service, $http}"
-        put "$place" service/register -d "{\"ID\": \"shop-$place-ttl\", $service, $ttl}"
+        # A follower learns of a new token a moment after the leader has returned it.
+        eventually put "$place" service/register -d "{\"ID\": \"shop-$place-http\", $service, $http}"
+        eventually put "$place" service/register -d "{\"ID\": \"shop-$place-ttl\", $service, $ttl}"
     done
 }
 
