@@ -96,7 +96,7 @@ read_port_type() {
 # Prints the changes of the policy that are still to do, one on each line:
 #   boolean NAME                               turns a boolean on
 #   port TYPE PROTOCOL PORT                    gives a type to a port that has none
-#   allow DOMAIN TYPE PROTOCOL PERMISSION      installs a module with this one rule
+#   allow DOMAIN TYPE PROTOCOL PERMISSION      installs a module that allows this
 list_selinux_changes() {
     local name table domain permission protocol port wanted_type type
     # A policy that doesn't confine a program lacks its booleans.
@@ -108,17 +108,33 @@ list_selinux_changes() {
         type=$(read_port_type "$table" "$protocol" "$port")
         if contains "$type" "${GENERIC_PORT_TYPES[@]}"; then
             echo "port $wanted_type $protocol $port"
-        elif [[ $type == "$wanted_type" || "$domain $protocol $type" == 'httpd_t tcp http_cache_port_t' ]]; then
+            type=$wanted_type
+        fi
+        # The right type is enough only for TCP. Debian's policy lets nginx listen on no UDP port at all.
+        if [[ $protocol == tcp && ($type == "$wanted_type" || "$domain $type" == 'httpd_t http_cache_port_t') ]]; then
             continue
-        elif [[ $(semodule -l) != *"$(name_selinux_module "$domain" "$type" "$protocol" "$permission")"* ]]; then
+        fi
+        if [[ $(semodule -l) != *"$(name_selinux_module "$domain" "$type" "$protocol" "$permission")"* ]]; then
             echo "allow $domain $type $protocol $permission"
         fi
-    done <<<"${conf[selinux_port]}" | uniq
+    done <<<"${conf[selinux_port]}" | LC_ALL=C sort -u
 }
 
 name_selinux_module() {
     local domain=$1 type=$2 protocol=$3 permission=$4
     echo "consulgen_${domain}_${type}_${protocol}_$permission"
+}
+
+# Each block is named after its module, because the blocks of all modules share one namespace.
+print_selinux_module() {
+    local domain=$1 type=$2 protocol=$3 permission=$4
+    local name
+    name=$(name_selinux_module "$@")
+    echo "(optional $name (allow $domain $type (${protocol}_socket ($permission))))"
+    # To listen, a program also needs the right to use the machine's addresses.
+    if [[ $permission == name_bind ]]; then
+        echo "(optional ${name}_node (allow $domain node_t (${protocol}_socket (node_bind))))"
+    fi
 }
 
 # Makes one change of list_selinux_changes. Each lasts, also after a reboot.
@@ -130,7 +146,7 @@ change_selinux_policy() {
         port) semanage port -a -t "$2" -p "$3" "$4" ;;
         allow)
             module=$work_dir/$(name_selinux_module "${@:2}").cil
-            echo "(optional consulgen (allow $2 $3 (${4}_socket ($5))))" >"$module"
+            print_selinux_module "${@:2}" >"$module"
             # Debian's policy doesn't let semodule read work_dir's files, so this one gets the label of semodule's own.
             chcon --reference=/var/lib/selinux "$module" 2>/dev/null || true
             semodule -i "$module"

@@ -206,12 +206,16 @@ public class InstallTests
             lb1: nginx lacks its stream module.
             lb1: lacks semanage, which opens ports in SELinux. Install the package policycoreutils-python-utils.
             problem SELinux needs the boolean httpd_can_network_connect
+            problem SELinux needs a module that allows httpd_t name_bind on udp ports of http_port_t
             problem SELinux needs a module that allows httpd_t name_bind on tcp ports of other_port_t
             problem SELinux needs the type http_port_t for tcp port 8600
             problem SELinux needs the type http_port_t for udp port 8600
             summary 4 files changed, nginx started
             summary nothing to do
-            (optional consulgen (allow httpd_t other_port_t (tcp_socket (name_bind))))
+            (allow httpd_t http_port_t (udp_socket (name_bind)))
+            (allow httpd_t node_t (udp_socket (node_bind)))
+            (allow httpd_t other_port_t (tcp_socket (name_bind)))
+            (allow httpd_t node_t (tcp_socket (node_bind)))
 
             """,
             said

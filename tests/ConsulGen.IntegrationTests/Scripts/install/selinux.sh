@@ -22,4 +22,4 @@ run apply
 program semanage '[ $2 = -l ] && cat /root/ports || echo "$4 $6 1, $7" >>/root/ports'
 run apply
 run check
-cat /root/modules/*
+grep -ho '(allow.*)))' /root/modules/* | sed 's/)$//'
