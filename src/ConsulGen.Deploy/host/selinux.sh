@@ -125,6 +125,7 @@ name_selinux_module() {
     echo "consulgen_${domain}_${type}_${protocol}_$permission"
 }
 
+# Prints the module for a change of the kind `allow`, in SELinux's language CIL.
 # Each block is named after its module, because the blocks of all modules share one namespace.
 print_selinux_module() {
     local domain=$1 type=$2 protocol=$3 permission=$4
