@@ -82,7 +82,8 @@ class Locking(Case):
         self.lock("a", "release")
         self.assertEqual(list(self.directory.glob("*.lock")), [])
 
-    def test_a_run_that_waited_for_a_release_does_not_lock_the_deleted_file(self):
+    def lock_during_release(self, run, action):
+        """Run "a" releases its lock while this action waits for the file."""
         self.lock("a", "take")
         flock = fcntl.flock
 
@@ -92,8 +93,15 @@ class Locking(Case):
             flock(descriptor, operation)
 
         with mock.patch("fcntl.flock", wait_for_release):
-            self.assertIsNone(self.lock("b", "take"))
+            return self.lock(run, action)
+
+    def test_a_run_that_waited_for_a_release_does_not_lock_the_deleted_file(self):
+        self.assertIsNone(self.lock_during_release("b", "take"))
         self.assertEqual(self.lock("c", "take"), "b")
+
+    def test_a_relay_that_ends_during_the_release_leaves_no_file(self):
+        self.assertEqual(self.lock_during_release("a", "shorten"), "nobody")
+        self.assertEqual(list(self.directory.glob("*.lock")), [])
 
     def test_whoever_lost_the_lock_must_stop(self):
         self.lock("a", "take")

@@ -499,7 +499,10 @@ def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
         except ValueError:
             current = {}
         if not may_use_lock(current, holder, action, time.time()):
-            return current and dict(current, expires_in=int(current["expires"] - time.time()))
+            if current:
+                return dict(current, expires_in=int(current["expires"] - time.time()))
+            os.remove(lock_path(bundle))  # `open_lock` has created it again, after another process released the lock.
+            return {}
         if action == "release":
             # The machine may have nothing installed, and then no later removal would delete the file.
             os.remove(lock_path(bundle))
