@@ -9,10 +9,9 @@ within() { # COMMAND...: succeeds before $deadline
     until "$@" &>/dev/null; do ((SECONDS < deadline)) && sleep 1 || return; done
 }
 
-reset() { # HOST APP DIRECTORY: starts the app without data
+reset() { # HOST APP DIRECTORY: stops the app, and deletes its data
     on "$1" "systemctl stop $2 2>/dev/null; find $3 -mindepth 1 -delete"
     forget "$1" "${2/patroni/main}" >/dev/null
-    start_app "$1" "$2"
 }
 
 forget() { # HOST NAME: removes the services that a program has left behind
@@ -28,6 +27,7 @@ try_vault() {
     on app1 'systemctl stop vault 2>/dev/null || true'
     api app1 'kv/vault/?recurse' -X DELETE >/dev/null
     reset app1 vault /srv/vault
+    start_app app1 vault
     within initialize_vault app1 || { echo "Vault can't be initialized" && return; }
     unseal app1
     within get app1:8200/v1/sys/health || { echo 'no node is active' && return; }
@@ -38,6 +38,7 @@ try_patroni() {
     on app1 'systemctl stop patroni 2>/dev/null || true'
     api app1 'kv/service/?recurse' -X DELETE >/dev/null
     reset app1 patroni /srv/patroni
+    start_app app1 patroni
     within get app1:8008/primary || { echo 'there is no primary' && return; }
     within is_registered main || echo 'the catalog lacks main'
 }
@@ -47,9 +48,12 @@ try_traefik() {
     within get -H 'Host: page' server1:8080/v1/status/leader || echo 'there is no route'
 }
 
+# Both stop first. Otherwise, the first new server finds the other one of the last try in the catalog.
 try_nomad-server() {
     reset app1 nomad-server /srv/nomad
     reset app2 nomad-server /srv/nomad
+    start_app app1 nomad-server
+    start_app app2 nomad-server
     within get app1:4646/v1/jobs || echo "the servers don't find each other"
 }
 
@@ -61,6 +65,7 @@ try_nomad-client() {
         get "app1:4646/v1/node/$old/purge" -X PUT >/dev/null
     done
     reset server1 nomad-client /srv/nomad
+    start_app server1 nomad-client
     forget server1 nomad-task
     within eval 'get app1:4646/v1/nodes | grep -q "\"Status\":\"ready\""' || { echo 'no server knows it' && return; }
     run_job >/dev/null
