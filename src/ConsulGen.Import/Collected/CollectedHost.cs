@@ -44,7 +44,10 @@ public sealed class CollectedHost
         );
     }
 
-    /// <summary>Reports members that weren't collected, and agents that belong to another cluster.</summary>
+    /// <summary>
+    /// Reports members that weren't collected, and agents that may belong to another cluster. The members come from
+    /// Serf's snapshot file, which can lack the last ones that joined (findings/consul-serf-snapshot-lacks-member.sh).
+    /// </summary>
     internal static void CheckMembers(List<ImportedHost> hosts, FindingBag findings)
     {
         foreach (var datacenter in hosts.GroupBy(h => h.Datacenter, StringComparer.Ordinal))
@@ -60,13 +63,14 @@ public sealed class CollectedHost
                     $"{datacenter.Key} has members that weren't collected: {HostNames.Short(missing)}.",
                     "Add them to your Ansible inventory, or to this one with `managed: false`."
                 );
-            var nonMembers = datacenter.Where(h => h.Found.IsRunning && members[NodeOf(h)] is null).ToList();
-            if (nonMembers.Count > 0 && !members.IsEmpty)
+            var unlisted = datacenter.Where(h => h.Found.IsRunning && members[NodeOf(h)] is null).ToList();
+            if (unlisted.Count > 0 && !members.IsEmpty)
                 findings.Add(
                     ImportRules.Todo,
                     SourceSpan.None,
-                    $"{server.Name} doesn't know {HostNames.Short(nonMembers.Select(h => h.Name))} as members.",
-                    "If these hosts belong to another cluster, import each one with `-- --limit PATTERN`."
+                    $"The members that {server.Name} has saved lack {HostNames.Short(unlisted.Select(h => h.Name))}.",
+                    $"Consul can save a new member late, so ask `consul members` on {server.Name}. "
+                        + "If the hosts belong to several clusters, import each cluster with `-- --limit PATTERN`."
                 );
         }
 

@@ -288,10 +288,11 @@ public sealed class TakeoverTests : IDisposable
                   "args": ["consul", "agent", "-server", "-data-dir=/srv/consul"] }] }
                 """
             );
-        Assert.Contains(
-            "consulgen:todo prod1 doesn't know staging1 as members",
-            Consulgen("import", "old").Out,
-            StringComparison.Ordinal
-        );
+
+        var inventory = Consulgen("import", "old").Out;
+
+        // The saved members can't prove that staging1 isn't a member, so the to-do says how to find out.
+        Assert.Contains("todo The members that prod1 has saved lack staging1.", inventory, StringComparison.Ordinal);
+        Assert.Contains("ask `consul members` on prod1", inventory, StringComparison.Ordinal);
     }
 }

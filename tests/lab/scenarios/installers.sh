@@ -10,6 +10,10 @@ cd "$HOME/pki" && "$consul" tls ca create >/dev/null && "$consul" tls cert creat
 
 put() { on "$1" "install -D ${3:--m 644} /dev/stdin $2"; } # HOST PATH [OPTIONS OF install]
 is_complete() { [[ $(api server1 health/state/passing | grep -o '"serfHealth"' | wc -l) == 3 ]]; }
+has_saved_members() { # See findings/consul-serf-snapshot-lacks-member.sh.
+    api server1 event/fire/save -X PUT
+    on server1 'grep -c "^alive: web" /opt/consul/serf/local.snapshot' | grep -x 2
+}
 run_apply() { consulgen apply prod.yml --yes --adopt-all --accept unknown-inventory </dev/null; }
 list_files() { on "$1" 'find /etc/consul* -type f -printf "%m %u:%g " -exec cksum {} \; | sort'; }
 
@@ -79,6 +83,7 @@ for host in "${hosts[@]}"; do
     echo "$host ansible_host=$(<"$LAB/run/$host.address") ansible_user=deploy" >>"$HOME/team/hosts"
 done
 eventually is_complete
+eventually has_saved_members
 cd "$HOME/team"
 
 title 'import'

@@ -221,7 +221,7 @@ try_rollback() { # HOST...
     local host files='find /etc/{consul*,systemd/system,supervisor} -xtype f | sort | xargs cksum'
     title 'the new agent does not start'
     echo '{ extends: prod.yml, name: prod, systemd: { Service: { ExecStartPre: /bin/false } },
-      supervisor: { directory: /nothing } }' >broken.yml
+      supervisor: { directory: /dev/null } }' >broken.yml
     for host; do
         on "$host" "$files" >"$HOME/files"
         fails 'the old files are back' answer y consulgen apply broken.yml -o broken --limit "$host"
