@@ -46,7 +46,7 @@ public sealed class EngineFixture : IDisposable
             "python3",
             arguments,
             directory: TestDirectory,
-            minutes: 180, // In .ci/labs, the deployments with three datacenters take about an hour.
+            minutes: 360, // In .ci/labs, the simulator gets little time until the last scenario has ended.
             environment:
             [
                 ("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")),
