@@ -88,8 +88,8 @@ class Locking(Case):
         flock = fcntl.flock
 
         def wait_for_release(descriptor, operation):
-            with mock.patch("fcntl.flock", flock):
-                self.lock("a", "release")
+            fcntl.flock = flock  # Only the first call waits.
+            self.lock("a", "release")
             flock(descriptor, operation)
 
         with mock.patch("fcntl.flock", wait_for_release):
