@@ -68,8 +68,10 @@ public sealed class CollectedHost
                 findings.Add(
                     ImportRules.Todo,
                     SourceSpan.None,
-                    $"The members that {server.Name} has saved lack {HostNames.Short(unlisted.Select(h => h.Name))}.",
-                    $"Consul can save a new member late, so ask `consul members` on {server.Name}. "
+                    $"{HostNames.Short(unlisted.Select(h => h.Name))} may belong to another cluster "
+                        + $"than {server.Name}.",
+                    $"The member list on {server.Name}'s disk can be out of date. To check, run `consul members` "
+                        + "there. With ACLs, use a token that can read all nodes. "
                         + "If the hosts belong to several clusters, import each cluster with `-- --limit PATTERN`."
                 );
         }

@@ -292,7 +292,7 @@ public sealed class TakeoverTests : IDisposable
         var inventory = Consulgen("import", "old").Out;
 
         // The saved members can't prove that staging1 isn't a member, so the to-do says how to find out.
-        Assert.Contains("todo The members that prod1 has saved lack staging1.", inventory, StringComparison.Ordinal);
-        Assert.Contains("ask `consul members` on prod1", inventory, StringComparison.Ordinal);
+        Assert.Contains("todo staging1 may belong to another cluster than prod1", inventory, StringComparison.Ordinal);
+        Assert.Contains("To check, run `consul members` there", inventory, StringComparison.Ordinal);
     }
 }

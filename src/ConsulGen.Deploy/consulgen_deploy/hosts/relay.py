@@ -501,7 +501,8 @@ def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
         if not may_use_lock(current, holder, action, time.time()):
             if current:
                 return dict(current, expires_in=int(current["expires"] - time.time()))
-            os.remove(lock_path(bundle))  # `open_lock` has created it again, after another process released the lock.
+            # Nobody holds the lock. If another process has just released it, `open_lock` has created an empty file.
+            os.remove(lock_path(bundle))
             return {}
         if action == "release":
             # The machine may have nothing installed, and then no later removal would delete the file.
