@@ -23,8 +23,8 @@ public sealed partial class RiskPageTests
             prose.Where(l => l.StartsWith("## ", StringComparison.Ordinal))
         );
         Assert.StartsWith(
-            $"# {rule}\n\n{RiskPage.Word(risk.Severity)}, since 0.1.0. {risk.Title}.\n\n",
-            text,
+            $"# {rule}\n\n{RiskPage.Word(risk.Severity)}, since VERSION. {risk.Title}.\n\n",
+            Regex.Replace(text, @"(?<=, since )[0-9]+\.[0-9]+\.[0-9]+", "VERSION"),
             StringComparison.Ordinal
         );
         Assert.DoesNotContain("\n\n\n", text, StringComparison.Ordinal);
