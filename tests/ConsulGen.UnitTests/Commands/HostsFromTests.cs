@@ -78,6 +78,8 @@ public sealed class HostsFromTests : IDisposable
     [InlineData("hosts_from: { group: wep }", "inventory.yml", "has no group `wep`")]
     [InlineData("hosts_from: { group: east, where: { password: x } }", "inventory.yml", "selects no hosts")]
     [InlineData("hosts_from: { group: eu, where: { ansible_host: x } }", "inventory.yml", "is a template")]
+    [InlineData("hosts_from: { group: eu, where: { ansible_host.a: [null] } }", "inventory.yml", "is a template")]
+    [InlineData("hosts_from: { group: east, where: { p: a } }", "inventory.yml", "is a list or a mapping")]
     [InlineData("hosts_from: {}", "inventory.yml", "is an inventory of Ansible")]
     [InlineData("hosts_from: { group: east, zone: az }", "inventory.yml", "None of these hosts")]
     [InlineData("hosts_from: { group: jinja }", "a.json", "is a template")]
@@ -104,6 +106,42 @@ public sealed class HostsFromTests : IDisposable
         Assert.All(errors, error => Assert.Equal(file, Path.GetFileName(error.Span.Path)));
         Assert.All(errors, error => Assert.Contains(message, error.Message, StringComparison.Ordinal));
         Assert.All(errors, error => Assert.DoesNotMatch("s3cr3t|7357", error.Span.Source!.Text + error.Message));
+    }
+
+    [Fact]
+    public void names_that_ansible_has_marked_as_unsafe_are_names()
+    {
+        const string Names = """(?<=\[|, )"(w2|west|10.0.1.9)"(?=[],])""";
+        _scratch.Write("a.json", Regex.Replace(Ansible, Names, """{"__ansible_unsafe": $0}"""));
+        selects_hosts("hosts_from: { group: web }", "10.0.1.9=10.0.1.9 w1.lan=10.0.1.1 w2=10.0.1.2");
+        selects_hosts("hosts_from: { group: 10.0.1.9 }", "10.0.1.9=10.0.1.9");
+    }
+
+    [Theory]
+    [InlineData("""["w1.lan", "w2"]""", """["w1.lan", {"name": "s3cr3t"}]""", "the name of a host")]
+    [InlineData("""["w1.lan", "w2"]""", """["w1.lan", null]""", "the name of a host")]
+    [InlineData("""["w1.lan", "w2"]""", """{"w1.lan": {}}""", "a list of names")]
+    [InlineData("""["east", "west"]""", "\"east\"", "a list of names")]
+    [InlineData("""{"hosts": ["w1.lan", "w2"]}""", """["w1.lan"]""", "a group")]
+    [InlineData("""{"ansible_host": "{{ s3cr3t }}", "private_ip": "10.0.1.3"}""", "[]", "with variables")]
+    public void an_item_of_an_unknown_shape_is_an_error(string text, string odd, string expected)
+    {
+        _scratch.Write("a.json", Ansible.Replace(text, odd, StringComparison.Ordinal));
+        reports_one_cause_and_no_secret("hosts_from: { group: web }", "a.json", expected);
+    }
+
+    [Theory]
+    [InlineData("yes", "a=10.0.1.1 b=10.0.1.2")]
+    [InlineData("True", "a=10.0.1.1 b=10.0.1.2")]
+    [InlineData("'yes'", "a=10.0.1.1")]
+    [InlineData("off", "c=10.0.1.3")]
+    [InlineData("'1.10'", "d=10.0.1.4")]
+    public void a_condition_without_quotes_means_what_it_means_to_ansible(string wanted, string expected)
+    {
+        string[] values = ["\"yes\"", "true", "false", "\"1.10\"", "1.1"];
+        var hosts = values.Select((x, i) => $$"""  "{{"abcde"[i]}}": {"address": "10.0.1.{{i + 1}}", "x": {{x}} }""");
+        _scratch.Write("map.json", $"{{{string.Join(',', hosts)}}}");
+        selects_hosts($"hosts_from: {{ file: map.json, where: {{ x: {wanted} }} }}", expected);
     }
 
     [Fact]

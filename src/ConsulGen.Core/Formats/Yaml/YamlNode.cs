@@ -99,6 +99,16 @@ internal static class CoreSchema
         return Float(text) is { } number ? (ScalarKind.Float, number) : (ScalarKind.String, text);
     }
 
+    /// <summary>What an unquoted <c>yes</c>, <c>no</c>, <c>on</c> or <c>off</c> means to Ansible (YAML 1.1).</summary>
+    /// <returns>Null for other scalars.</returns>
+    public static bool? ReadOldBoolean(YamlScalar scalar) =>
+        (scalar.Plain ? scalar.Text : "") switch
+        {
+            "yes" or "Yes" or "YES" or "on" or "On" or "ON" => true,
+            "no" or "No" or "NO" or "off" or "Off" or "OFF" => false,
+            _ => null,
+        };
+
     private static long? Integer(string text)
     {
         if (text.StartsWith("0x", StringComparison.Ordinal))

@@ -13,6 +13,9 @@ internal sealed partial class HostList
     /// <summary>What ansible-core 2.22 displays for a value of an encrypted file, also inside other words.</summary>
     public const string Redacted = "$REDACTED$";
 
+    /// <summary>The only key of an object in which Ansible wraps text that is no template.</summary>
+    private const string UnsafeKey = "__ansible_unsafe";
+
     private readonly bool _hasRedactions;
     private readonly FindingBag _syntax = new();
     private readonly MapValue? _root;
@@ -20,6 +23,7 @@ internal sealed partial class HostList
     /// <summary>The indexes in the text at which used keys and values start.</summary>
     private readonly HashSet<int> _used = [];
     private readonly Dictionary<string, List<string>> _privateAddressVariables = [];
+    private readonly Lazy<(Value, string)?> _oddItem;
     private List<string>? _groups;
     private ILookup<string, (string Group, ScalarValue Host)>? _hosts;
     private SourceSpan? _redaction;
@@ -29,6 +33,10 @@ internal sealed partial class HostList
     {
         Source = source;
         _root = source.Text.AsSpan().TrimStart().StartsWith('{') ? ConfigText.Read(source, _syntax) : null;
+        // Ansible wraps all text from a cloud's API: variables, and also the names of hosts and groups.
+        if (_root is not null && source.Text.Contains(UnsafeKey, StringComparison.Ordinal))
+            _root = _root.Select(entry => Unwrap(entry.Value));
+        _oddItem = new(() => AnsibleExportShape.FindOddItem(_root!));
         _hasRedactions = source.Text.Contains(Redacted, StringComparison.Ordinal);
         // Redactions can break the syntax: a redacted number has no quotes, and redacted keys can repeat. So a syntax
         // error in such a file counts as a redaction.
@@ -36,6 +44,9 @@ internal sealed partial class HostList
     }
 
     public SourceText Source { get; private set; }
+
+    /// <summary>The first part of an Ansible export that has an unknown shape. Null if there is none.</summary>
+    private (Value Item, string Expected)? OddItem => _oddItem.Value;
 
     /// <summary>The first place where <see cref="Redacted"/> hides something that was read so far, or null.</summary>
     public SourceSpan? Redaction => _redaction is { } span ? span with { Source = Source } : null;
@@ -63,7 +74,7 @@ internal sealed partial class HostList
 
         string Mask(Match token)
         {
-            if (_used.Contains(token.Index) || token.ValueSpan is "null")
+            if (_used.Contains(token.Index) || token.ValueSpan is "null" or $"\"{UnsafeKey}\"")
                 return token.Value;
             var isString = token.Length > 1 && token.ValueSpan.StartsWith('"');
             return isString ? $"\"{new string('*', token.Length - 2)}\"" : "0".PadRight(token.Length);
@@ -101,11 +112,13 @@ internal sealed partial class HostList
     }
 
     /// <summary>A host's variable, such as <c>placement.availability_zone</c>. Null if it has none.</summary>
+    /// <remarks>If only Ansible knows a part of the path, it returns that part. See <see cref="DescribeUnknown"/>.
+    /// </remarks>
     public Value? Variable(Value host, string path)
     {
-        var value = path.Length == 0 ? host : path.Split('.').Aggregate((Value?)host, Get);
-        // Unwrap text that Ansible has marked as no template. That includes all text from a cloud's API.
-        value = Get(value, "__ansible_unsafe") ?? value;
+        Value? value = host;
+        foreach (var key in path.Length == 0 ? [] : path.Split('.'))
+            value = value is not null && DescribeUnknown(value) is not null ? value : Get(value, key);
         return value is ScalarValue { Kind: ScalarKind.Null } ? null : value;
     }
 
@@ -151,19 +164,30 @@ internal sealed partial class HostList
         var value = Variable(host.Value, condition.Key.Text);
         if (value is null)
             return wanted.Any(word => word.IsNull);
-        if (DescribeUnknown(value) is { } problem)
+        if (value is not ScalarValue && wanted.All(word => word.IsNull) && DescribeUnknown(value) is null)
+            return false;
+        if ((DescribeUnknown(value) ?? (value is ScalarValue ? null : "is a list or a mapping")) is { } problem)
             throw new HostListException(
                 condition.Key.Span,
                 $"`{condition.Key.Text.Truncate()}` of `{host.Key.Truncate()}` {problem}.",
                 "Give it a plain value in Ansible, or select these hosts by their group."
             );
-        if (value is not ScalarValue scalar)
-            return false;
-        var isMet = wanted.Any(word => !word.IsNull && AreEqual(scalar.Text, word.Text));
+        var scalar = (ScalarValue)value;
+        var isMet = wanted.Any(word => !word.IsNull && Matches(scalar, word));
         // Another text can be a secret, and stays masked. The mask of a number is 0, which someone could want.
         if (isMet || scalar.Kind != ScalarKind.String)
             Use(scalar.Span);
         return isMet;
+    }
+
+    /// <summary>Without quotes, <c>yes</c> and <c>True</c> also match the boolean that Ansible makes of them.</summary>
+    private static bool Matches(ScalarValue variable, YamlScalar wanted)
+    {
+        if (AreEqual(variable.Text, wanted.Text))
+            return true;
+        var (kind, text) = CoreSchema.Resolve(wanted);
+        var flag = kind == ScalarKind.Boolean ? text == "true" : CoreSchema.ReadOldBoolean(wanted);
+        return flag is not null && AreEqual(variable.Text, flag.Value ? "true" : "false");
     }
 
     /// <summary>Compares a variable with a value. Booleans have the spellings of Ansible's <c>bool</c>.</summary>
@@ -189,8 +213,9 @@ internal sealed partial class HostList
     /// <summary>The groups of an Ansible export that have hosts or children, in the order of the file.</summary>
     public IEnumerable<string> ListGroups() => Keys().Where(name => name is not ("_meta" or "all" or "ungrouped"));
 
-    /// <summary>Whether an Ansible export has a host with this name, or a group that isn't empty.</summary>
-    public bool Has(string name) => Keys().Contains(name) || FindHost(name) is not null;
+    /// <summary>Whether this is a valid Ansible export without a host or a filled group of this name.</summary>
+    public bool Lacks(string name) =>
+        _root!["_meta"] is not null && OddItem is null && !Keys().Contains(name) && FindHost(name) is null;
 
     /// <summary>The groups directly below a group of an Ansible export.</summary>
     public IEnumerable<string> ListChildren(string group) => Names(group, "children").Select(child => child.Text);
@@ -203,7 +228,7 @@ internal sealed partial class HostList
             throw new HostListException(at, $"{Source.Path} is an inventory of Ansible.", "Add `group: NAME`.");
         if (_root.Entries.Any(e => e.Value is MapValue map && map["sensitive"] is not null && map["type"] is not null))
             throw new HostListException(at, $"{Source.Path} has outputs of Terraform.", "Add `output: NAME`.");
-        return _root.Entries;
+        return CheckHosts(_root);
     }
 
     /// <exception cref="HostListException">The output is missing, sensitive, or no map.</exception>
@@ -217,8 +242,9 @@ internal sealed partial class HostList
                 $"{subject} is sensitive, but its values would be in the bundle.",
                 "Add an output with only names, addresses and zones."
             );
-        return (Get(output, "value") as MapValue)?.Entries
-            ?? throw new HostListException(
+        return Get(output, "value") is MapValue hosts
+            ? CheckHosts(hosts)
+            : throw new HostListException(
                 name.Span,
                 $"{subject} is not a map from names to addresses or objects.",
                 "Use a value such as `{ for i in aws_instance.web : i.tags.Name => i.private_ip }`."
@@ -235,6 +261,12 @@ internal sealed partial class HostList
                 $"{Source.Path} is not the output of `ansible-inventory --list`.",
                 "Write it with that command. For Terraform, use `output` instead of `group`."
             );
+        if (OddItem is var (item, expected))
+            throw new HostListException(
+                item.Span with { Source = Source },
+                $"Expected {expected} here. ConsulGen can't tell which hosts this export has.",
+                "Write the file with `ansible-inventory --list`."
+            );
         var terms = pattern
             .Text.Split([':', ','], StringSplitOptions.TrimEntries)
             .ToLookup(
@@ -248,6 +280,25 @@ internal sealed partial class HostList
             .ExceptBy(terms['!'].SelectMany(group => group).Select(h => h.Text), h => h.Text)
             .Select(h => new Entry(h.Text, h.Span, Get(Get(meta, "hostvars"), h.Text) ?? MapValue.Empty));
     }
+
+    private static Value Unwrap(Value value) =>
+        value switch
+        {
+            MapValue { Entries: [{ Key: UnsafeKey, Value: var inner }] } => Unwrap(inner),
+            MapValue map => map.Select(entry => Unwrap(entry.Value)),
+            ListValue list => list.With([.. list.Items.Select(Unwrap)]),
+            _ => value,
+        };
+
+    /// <exception cref="HostListException">A host is neither an address nor an object.</exception>
+    private ImmutableArray<Entry> CheckHosts(MapValue hosts) =>
+        hosts.Entries.FirstOrDefault(host => host.Value is ListValue) is { } odd
+            ? throw new HostListException(
+                odd.Value.Span with { Source = Source },
+                "Expected a host's address or an object with its variables, but this is a list.",
+                "Map each name to one address, such as `\"web1\": \"10.0.1.1\"`."
+            )
+            : hosts.Entries;
 
     /// <summary>The hosts of a group and of its children, at any depth, or the host with this name.</summary>
     private List<ScalarValue> Members(string group, SourceSpan at)
@@ -293,11 +344,7 @@ internal sealed partial class HostList
     }
 
     /// <summary>The text of a host's variable, which doesn't count as used. Empty if it has none.</summary>
-    private static string Peek(Value host, string name)
-    {
-        var value = (host as MapValue)?[name];
-        return (((value as MapValue)?["__ansible_unsafe"] ?? value) as ScalarValue)?.Text ?? "";
-    }
+    private static string Peek(Value host, string name) => (host as MapValue)?.Text(name) ?? "";
 
     private ScalarValue? FindHost(string name)
     {

@@ -95,7 +95,7 @@ public sealed class HostsFrom
             if (OpenList(at, options) is not { } list)
                 continue;
             // An environment can lack a group, and Ansible exports no empty one. The trait is then unused.
-            if (options["group"]?.Text is { } group && AnsibleHosts.IsUsableName(group) && !list.Has(group))
+            if (options["group"]?.Text is { } group && AnsibleHosts.IsUsableName(group) && list.Lacks(group))
                 continue;
             foreach (var host in Select(list, options, at) ?? [])
                 _traits.GetOrAdd((list, host.Key), _ => []).Add(name);
