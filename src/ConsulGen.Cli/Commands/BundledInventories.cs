@@ -27,7 +27,7 @@ internal sealed class BundledInventories
             var bundle = LocalPath.Join(output, name);
             var path = EarlierBuilds.ReadHeaders(bundle).FirstOrDefault()?.Inventory;
             if (path is null && committed.Contains(name))
-                path = Manifest.Parse(git!.ReadText(LocalPath.Join(bundle, Manifest.FileName)) ?? "")?.Header.Inventory;
+                path = ReadOldInventoryPath(bundle, git!);
             // The manifest of an inventory that is a directory doesn't have that directory's name.
             if (path is not null)
                 _paths[name] = path == "." ? name : path;
@@ -50,6 +50,9 @@ internal sealed class BundledInventories
                where !names.Contains(name) && Directory.Exists(bundle) && !results.Exists(r => r.Path == bundle)
                select new InventoryResult(bundle, null) { Problem = DescribeSkipped(bundle) };
     }
+
+    private static string? ReadOldInventoryPath(string bundle, GitRevision git) =>
+        Manifest.Parse(git.ReadText(LocalPath.Join(bundle, Manifest.FileName))?.Text ?? "")?.Header.Inventory;
 
     private static GateProblem DescribeSkipped(string bundle) =>
         new(

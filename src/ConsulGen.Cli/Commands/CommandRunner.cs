@@ -11,6 +11,7 @@ internal static class CommandRunner
         var context = streams.WithSanitizedOutput();
         try
         {
+            using var git = GitRepository.BeginSession();
             var code = Dispatch(args, context);
             context.Out.Flush();
             return code;

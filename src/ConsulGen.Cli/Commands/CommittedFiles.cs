@@ -39,18 +39,21 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         foreach (var cluster in topology.RequiredSecrets.Clusters)
         {
             var oldCluster = old?.RequiredSecrets.Clusters.FirstOrDefault(c => Overlaps(c, cluster)) ?? cluster;
-            var oldText = oldFiles?.Read([oldCluster.PathOf(SecretFiles.Index)]).Values.SingleOrDefault();
+            var oldPath = oldCluster.PathOf(SecretFiles.Index);
+            var hadIndex = oldFiles?.Has(oldPath) is true;
             var path = LocalPath.Join(directory, cluster.PathOf(SecretFiles.Index));
-            var hasIndexInGit = oldText is not null || (isCommitted && File.Exists(path));
+            var hasIndexInGit = hadIndex || (isCommitted && File.Exists(path));
             if (!hasIndexInGit || cluster.IsEmpty)
                 continue;
             var index = SecretIndex.TryParse(ReadText(path, inventory) ?? "");
             var files = (index?.ListFiles() ?? [])
                 .Select(name => new ListedFile(name, oldCluster.PathOf(name), Resolve(directory, cluster.PathOf(name))))
                 .ToList();
-            var secrets = new SecretsChange(cluster, path, SecretIndex.TryParse(oldText ?? ""), index);
+            var oldIndex = SecretIndex.TryParse(oldFiles?.Read([oldPath]).GetValueOrDefault(oldPath) ?? "");
+            var secrets = new SecretsChange(cluster, path, oldIndex, index);
             yield return secrets with
             {
+                IsOldUnreadable = hadIndex && oldIndex is null,
                 LostFiles = [.. ListLostFiles(files, oldFiles)],
                 IsFileChanged = CompareFiles(files, oldFiles, directory, inventory),
                 Returning = FindReturning(secrets, inventory),
@@ -116,10 +119,10 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         string inventory
     )
     {
-        if (oldFiles is null || files.Count == 0)
+        if (oldFiles is null || files.Count == 0 || !git.CommitOf(inventory).Covers(directory))
             return [];
         // Git finds the few candidates fast. They include files that have only moved, or got another mode.
-        var candidates = git.ListChangedFiles(directory, inventory);
+        var candidates = git.CommitOf(inventory).ListChangedFiles(directory).ToHashSet();
         return files
             .Where(file => oldFiles.Has(file.OldPath) && File.Exists(file.Path))
             .ToDictionary(file => file.Name, IsChanged);
@@ -136,10 +139,13 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         if (added.Count == 0)
             return [];
         var firstCreated = added.Values.Min(entry => entry.Created);
-        var lines = git.ListRemovedLines(secrets.Path, firstCreated, inventory);
+        var commit = git.CommitOf(inventory);
+        // Without the text of earlier commits, only a secret that is newer than the base can't have been removed.
+        if (commit.ListRemovedLines(secrets.Path, firstCreated) is not { } lines)
+            return commit.IsOlderThan(firstCreated) ? [] : null;
         var removed = lines.SelectMany(line => line.Split('"')).ToHashSet();
         var returning = secrets.Added.Where(reference => removed.Contains(added[reference].Hash)).ToList();
-        return returning.Count > 0 || git.HasHistorySince(firstCreated, inventory) ? returning : null;
+        return returning.Count > 0 || commit.HasHistorySince(secrets.Path, firstCreated) ? returning : null;
     }
 
     /// <summary>Whether both have a datacenter in common. Their directory changes with <c>federation</c>.</summary>

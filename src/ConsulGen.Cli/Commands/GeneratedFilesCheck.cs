@@ -80,7 +80,7 @@ internal sealed class GeneratedFilesCheck(
         }
 
         var missing = changes.Changes.Where(change => change.Kind == ChangeKind.Added).Select(PathOf).ToList();
-        if (IgnorePatterns.Find(missing) is [_, ..] patterns)
+        if (DescribeIgnorePatterns(missing) is [_, ..] patterns)
         {
             var causes = string.Join(" and ", patterns.Take(MaxPatterns));
             advice = $"Git ignores missing files because of {causes}. Make an exception for the bundle there, "
@@ -93,6 +93,21 @@ internal sealed class GeneratedFilesCheck(
             Command = Shell.Line([.. command]),
             Details = [.. changes.Changes.Select(change => $"{PlanText.Describe(change.Kind),-8} {PathOf(change)}")],
         };
+    }
+
+    /// <summary>Describes each pattern that keeps one of the files out of Git, with its position.</summary>
+    private static List<string> DescribeIgnorePatterns(List<string> paths)
+    {
+        try
+        {
+            var matches = paths.Count == 0 ? null : GitRepository.Find(paths[0])?.FindIgnored(paths);
+            return [.. (matches ?? []).Select(m => $"the pattern `{m.Pattern}` at `{m.Position}`").Distinct()];
+        }
+        catch (InputException)
+        {
+            // This is only advice for a check that fails anyway.
+            return [];
+        }
     }
 
     private string PathOf(BundleChange change) => $"{BundleDirectory}/{change.Path}";

@@ -33,6 +33,7 @@ internal static class PrepareCommand
         };
         format.Write([workspace.Inventory], context.Out);
         workspace.Save();
+        workspace.RecordExport();
         SecretsReport.PrintChanges(workspace.SecretsUpdate.Changes, context);
         foreach (var schema in EditorSchema.Update(workspace.Inventory.YamlFiles))
             context.Note($"Updated {schema} for your editor.");

@@ -72,7 +72,7 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
             return null;
         return forms
             .Where(form => FileSystemName.MatchesSimpleExpression(pattern, form))
-            .FirstOrDefault(form => Path.GetFileName(form) == fileName || git.EverHad(form));
+            .FirstOrDefault(form => Path.GetFileName(form) == fileName || git.CommitOf(form).EverHad(form));
     }
 
     /// <summary>

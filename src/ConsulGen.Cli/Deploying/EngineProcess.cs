@@ -62,7 +62,7 @@ internal sealed class EngineProcess : IDisposable
             ("launcher", PathOf("socket")),
             ("inventory_arguments", options.DescribeInventory()),
             ("output_arguments", options.Output == "output" ? null : Shell.Line("-o", options.Output)),
-            ("commit", options is ChangeOptions ? GitRevision.DescribeHead(options.Inventory) : null),
+            ("commit", options is ChangeOptions ? DescribeCommit(options.Inventory) : null),
         ]);
         var start = topology.SshHosts.Any()
             ? CreateAnsibleCommand(topology, bundle, [.. arguments, .. options.Rest])
@@ -132,6 +132,21 @@ internal sealed class EngineProcess : IDisposable
         _process?.WaitForExit();
         _process?.Dispose();
         _directory.Delete(recursive: true);
+    }
+
+    /// <summary>The inventory's commit, for the cluster's record. Null if Git doesn't tell.</summary>
+    public static string? DescribeCommit(string inventory)
+    {
+        try
+        {
+            // The run itself has put a lock into the directory of secrets.
+            return GitRepository.Find(inventory)?.DescribeHead(ignoredName: SecretsDirectory.Lock);
+        }
+        catch (InputException)
+        {
+            // Nothing depends on this note, so a machine without Git can still deploy.
+            return null;
+        }
     }
 
     private ProcessStartInfo CreateAnsibleCommand(Topology topology, string bundle, string[] arguments)

@@ -20,6 +20,9 @@ internal sealed class Workspace : IDisposable
     /// <summary>Whether the bundle differs from its directory, or null before they are compared.</summary>
     private bool? _bundleDiffers;
 
+    /// <summary>The file that <see cref="RecordExport"/> has changed, if it has.</summary>
+    private string? _sumFile;
+
     /// <summary>Null if the inventory needs no secrets, or if they are used as they are.</summary>
     private SecretsTransaction? _transaction;
 
@@ -62,6 +65,8 @@ internal sealed class Workspace : IDisposable
         {
             foreach (var export in _exports)
                 yield return export.Path;
+            if (_sumFile is not null)
+                yield return _sumFile;
             if (_bundleDiffers is true)
                 yield return BundleDirectory;
             if (SecretsUpdate.Files.Count > 0)
@@ -138,6 +143,13 @@ internal sealed class Workspace : IDisposable
         if (_bundleDiffers is not false)
             NoteChanges(new BundleWriter(_options.Output).Write(_bundle, force: false));
         IsSaved = true;
+    }
+
+    /// <summary>Lets the gate know that the saved exports fit Ansible's files, also if they haven't changed.</summary>
+    public void RecordExport()
+    {
+        if (AnsibleSources.Find(Inventory, _options.Output) is { } sources && sources.RecordExport())
+            _sumFile = sources.SumFile;
     }
 
     /// <summary>What to do with the saved files, as sentences. Empty if none were saved.</summary>

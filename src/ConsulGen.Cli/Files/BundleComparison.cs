@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using ConsulGen.Core.Bundles;
 
 namespace ConsulGen.Cli;
@@ -137,9 +136,9 @@ internal sealed class BundleComparison
     /// <summary>The files of the vendored playbook that Git tracks. Empty outside of a repository.</summary>
     private static HashSet<string> ListTrackedFiles(string directory)
     {
-        if (LinkPolicy.WorkTreeOf(directory) is null)
+        if (GitRepository.Find(directory) is not { } repository)
             return [];
-        var git = new ProcessStartInfo("git", ["-C", directory, "ls-files", "-z", "--", "deploy"]);
-        return [.. ExternalProgram.Run(git).Output.Split('\0')];
+        var entries = repository.ListTracked(Path.Join(directory, "deploy"));
+        return [.. entries.Select(file => LocalPath.GetRelativePath(directory, Path.Join(repository.Root, file.Path)))];
     }
 }

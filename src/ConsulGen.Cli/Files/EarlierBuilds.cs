@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
 
@@ -7,11 +6,13 @@ namespace ConsulGen.Cli;
 /// <summary>Finds the paths that earlier builds wrote into a bundle's directory, also on another branch.</summary>
 internal static class EarlierBuilds
 {
+    private const int MaxManifestBytes = 64 * 1024 * 1024;
+
     /// <summary>Git's names for the other side of an operation that has stopped at a conflict.</summary>
     private static readonly string[] OtherSides = ["MERGE_HEAD", "REBASE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD^"];
 
     /// <summary>Returns the header of the directory's manifest, or of both sides of its merge conflicts.</summary>
-    /// <returns>Nothing if the manifest is missing, damaged or behind a link.</returns>
+    /// <returns>Nothing if the manifest is missing, damaged, too large or behind a link.</returns>
     public static List<ManifestHeader> ReadHeaders(string directory)
     {
         if (FindManifest(directory) is not { } path)
@@ -33,16 +34,26 @@ internal static class EarlierBuilds
     /// </remarks>
     public static IEnumerable<string> ReadUnfinishedMerge(string directory)
     {
-        if (LinkPolicy.WorkTreeOf(directory) is not { } repository)
+        if (GitRepository.Find(directory) is not { } repository)
             return [];
-        var path = LocalPath.GetRelativePath(repository, Path.Join(directory, Manifest.FileName));
-        var theirs = OtherSides.SelectMany(ReadCommit).ToList();
-        return theirs.Count == 0 ? [] : theirs.Concat(ReadCommit("HEAD"));
+        try
+        {
+            var theirs = OtherSides.SelectMany(ReadCommit).ToList();
+            return theirs.Count == 0 ? [] : theirs.Concat(ReadCommit("HEAD"));
+        }
+        catch (InputException)
+        {
+            // Without Git's answer, the files stay foreign, so the build refuses to touch them.
+            return [];
+        }
 
         IEnumerable<string> ReadCommit(string revision)
         {
-            var git = new ProcessStartInfo("git", ["-C", repository, "cat-file", "blob", $"{revision}:{path}"]);
-            return Manifest.Parse(ExternalProgram.Run(git, input: "").Output)?.Paths ?? [];
+            if (repository.FindObject(revision + "^{commit}") is not { } commit)
+                return [];
+            var file = new GitCommit(repository, commit.Hash).Find(Path.Join(directory, Manifest.FileName));
+            var bytes = file?.Entry.Kind == GitKind.File ? file.Commit.Read(file.Entry, MaxManifestBytes) : null;
+            return Manifest.Parse(Encoding.UTF8.GetString(bytes ?? []))?.Paths ?? [];
         }
     }
 
@@ -51,7 +62,7 @@ internal static class EarlierBuilds
         var path = Path.Join(directory, Manifest.FileName);
         if (DiskEntry.Read(directory).Kind != EntryKind.Directory)
             return null;
-        return DiskEntry.Read(path) is { Kind: EntryKind.File, Length: > 0 } ? path : null;
+        return DiskEntry.Read(path) is { Kind: EntryKind.File, Length: > 0 and <= MaxManifestBytes } ? path : null;
     }
 
     private static List<Manifest> ReadManifests(string path)

@@ -21,7 +21,7 @@ internal static class InputFile
             if (isLinkChecked || !Array.Exists(DescriptorPaths, h => path.StartsWith(h, StringComparison.Ordinal)))
                 CheckIsFile(path, isLinkChecked);
             using var stream = File.OpenRead(path);
-            return ReadBytes(path, stream, maxBytes);
+            return stream.ReadUpTo(maxBytes) ?? throw TooLarge(path, maxBytes);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -75,21 +75,5 @@ internal static class InputFile
             throw new InputException(
                 $"Can't read {path}, because it is a pipe or a device. Name a file, or - for standard input."
             );
-    }
-
-    private static byte[] ReadBytes(string path, Stream stream, int maxBytes)
-    {
-        if (stream.CanSeek && stream.Length > maxBytes)
-            throw TooLarge(path, maxBytes);
-        using var buffer = new MemoryStream();
-        var chunk = new byte[64 * 1024];
-        for (var read = stream.Read(chunk); read > 0; read = stream.Read(chunk))
-        {
-            buffer.Write(chunk, 0, read);
-            if (buffer.Length > maxBytes)
-                throw TooLarge(path, maxBytes);
-        }
-
-        return buffer.ToArray();
     }
 }

@@ -79,7 +79,7 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
             var old = git.Compile(found.Path);
             yield return new InventoryChange(found.Path, old, found.Inventory)
             {
-                Commit = git.Abbreviate(found.Path),
+                Commit = git.CommitOf(found.Path).Hash[..7],
                 NewerBranch = git.FindNewerBranch(found.Path, old),
             };
         }

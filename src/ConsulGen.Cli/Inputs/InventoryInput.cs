@@ -83,6 +83,21 @@ internal static class InventoryInput
                 .Select(path => new SourceText(LocalPath.WithSlashes(path), "")),
         ];
 
+    /// <summary>Reads the files of an inventory, until they are too large together.</summary>
+    /// <param name="read">Returns null for a path that is no file.</param>
+    public static List<SourceText> ReadParts(string path, IEnumerable<string> files, Func<string, SourceText?> read)
+    {
+        var sources = new List<SourceText>();
+        var length = 0;
+        foreach (var source in files.Select(read).OfType<SourceText>())
+        {
+            length += source.Text.Length;
+            sources.Add(length <= MaxBytes ? source : throw InputFile.TooLarge(path, MaxBytes));
+        }
+
+        return sources;
+    }
+
     public static string? FindParentName(string path) => new DirectoryInfo(path).Parent?.Name;
 
     private static InventoryFiles FromDirectory(string path, CliContext context)
@@ -110,14 +125,7 @@ internal static class InventoryInput
                         + "with an earlier revision in Git, use: consulgen plan --base REV INVENTORY"
                     : $"{path} has no *.yml or *.yaml files."
             );
-        var sources = new List<SourceText>();
-        foreach (var file in inventories)
-        {
-            sources.Add(ReadFile(file, MaxBytes));
-            if (sources.Sum(source => source.Text.Length) > MaxBytes)
-                throw InputFile.TooLarge(path, MaxBytes);
-        }
-
+        var sources = ReadParts(path, inventories, file => ReadFile(file, MaxBytes));
         var name = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
         var nested = Directory.EnumerateFiles(path, "*", NestedFiles).Select(LocalPath.WithSlashes).Except(files);
         var allFiles = visible.Concat(nested).Select(file => LocalPath.GetRelativePath(path, file));

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -18,21 +17,21 @@ internal static class SecretsInGit
     {
         if (!Directory.Exists(directory) || LinkPolicy.WorkTreeOf(inventory) is not { } root)
             return false;
-        var path = LocalPath.GetRelativePath(root, directory);
-        return RunGit("-C", root, "ls-files", "--", $"{path}/*{SecretFiles.Index}").Length > 0;
+        return LinkPolicy.IsBelow(Path.GetFullPath(directory), root)
+            && GitRepository.Find(directory)!.ListTracked(directory).Any(IsIndex);
+
+        static bool IsIndex(GitEntry entry) => Path.GetFileName(entry.Path) == SecretFiles.Index;
     }
 
     /// <summary>Keeps a stranger's pull request from making a check read the secrets of another repository.</summary>
     /// <exception cref="InputException">A committed link in the directory leads out of the repository.</exception>
     public static void CheckLinks(string directory, string inventory)
     {
-        const string LinkMode = "120000";
         var root = LinkPolicy.RepositoryOf(inventory);
-        var path = LocalPath.GetRelativePath(root, directory);
         LinkPolicy.CheckBelow(root, directory);
-        var entries = RunGit("-C", root, "--literal-pathspecs", "ls-files", "--stage", "-z", "--", path).Split('\0');
-        foreach (var link in entries.Where(entry => entry.StartsWith(LinkMode, StringComparison.Ordinal)))
-            LinkPolicy.CheckBelow(root, LocalPath.Join(root, link.Split('\t', 2)[1]));
+        if (GitRepository.Find(directory) is { } repository)
+            foreach (var link in repository.ListTracked(directory).Where(entry => entry.Kind == GitKind.Link))
+                LinkPolicy.CheckBelow(root, LocalPath.Join(repository.Root, link.Path));
     }
 
     /// <summary>Warns if the secrets aren't below the current directory, but below a parent of the inventory.</summary>
@@ -73,8 +72,13 @@ internal static class SecretsInGit
 
     public static void WarnAboutPlainFiles(SecretsUpdate update, string directory, CliContext context)
     {
-        var unignored = RunGit("-C", directory, "ls-files", "-z", "--cached", "--others", "--exclude-standard");
-        var exposed = update.PlainFiles.Intersect(unignored.Split('\0')).ToList();
+        if (!update.PlainFiles.Any() || GitRepository.Find(directory) is not { } repository)
+            return;
+        var unignored = repository.ListTracked(directory).Select(entry => entry.Path);
+        unignored = unignored.Concat(repository.ListUntracked(directory));
+        var exposed = update.PlainFiles
+            .IntersectBy(unignored, file => repository.Relative(Path.Join(directory, file)))
+            .ToList();
         if (exposed.Count == 0)
             return;
         context.Error.WriteLine(
@@ -82,7 +86,4 @@ internal static class SecretsInGit
                 + $"{HostNames.Short(exposed)}. Add --vault-password-file FILE, or add the directory to .gitignore."
         );
     }
-
-    private static string RunGit(params string[] arguments) =>
-        ExternalProgram.Run(new ProcessStartInfo("git", arguments), input: "").Output;
 }

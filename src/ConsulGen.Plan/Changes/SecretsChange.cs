@@ -7,10 +7,13 @@ namespace ConsulGen.Plan;
 /// <summary>The public index of one cluster's secrets, before and after a change.</summary>
 /// <param name="Cluster">What the new inventory requires.</param>
 /// <param name="Path">That of the new <c>index.json</c>, for messages.</param>
-/// <param name="Old">Null if the old commit has none that can be read.</param>
+/// <param name="Old">Null if the old commit has none, or if it can't be read.</param>
 /// <param name="New">Null if it is missing, or can't be read.</param>
 public sealed record SecretsChange(ClusterSecrets Cluster, string Path, SecretIndex? Old, SecretIndex? New)
 {
+    /// <summary>Whether the old commit has an index that can't be read.</summary>
+    public bool IsOldUnreadable { get; init; }
+
     /// <summary>The files that the change deletes or leaves out, although the new index lists them.</summary>
     public ImmutableArray<string> LostFiles { get; init; } = [];
 

@@ -347,9 +347,10 @@ public sealed class WholePullRequestTests : IDisposable
         Git("rm", "-q", "secrets/prod/.gitignore");
         Commit();
         _repository.Write("secrets/prod/.lock", "");
-        Assert.Matches("^[0-9a-f]+$", GitRevision.DescribeHead(_repository[Prod]));
+        using var session = GitRepository.BeginSession();
+        Assert.Matches("^[0-9a-f]+$", EngineProcess.DescribeCommit(_repository[Prod]));
         Edit(Prod, "INFO", "WARN");
-        Assert.EndsWith("-dirty", GitRevision.DescribeHead(_repository[Prod]));
+        Assert.EndsWith("-dirty", EngineProcess.DescribeCommit(_repository[Prod]));
     }
 
     private string Plan(int exitCode, string options = "") =>

@@ -38,11 +38,36 @@ public sealed class UnreadInputTests : IDisposable
 
         var report = Consulgen(1, "check --base HEAD --fail-on warning");
         Assert.StartsWith($"Not checked: Export the hosts again after the change of {path}.", report);
-        var export = File.ReadAllText(_repository["hosts.json"]);
         Consulgen(0, Regex.Match(report, "Run `consulgen ([^`]*)`").Groups[1].Value);
-        var isExported = File.ReadAllText(_repository["hosts.json"]) != export;
-        Assert.Equal(!isExported, Consulgen(0, "check --base HEAD").Contains("Export the hosts again"));
+        Assert.DoesNotContain("Export the hosts again", Consulgen(0, "check --base HEAD"));
         Assert.False(Directory.Exists(_repository["secrets"]));
+    }
+
+    [ConditionalFact("git", "ansible-inventory")]
+    public void an_edit_that_changes_no_host_passes_after_prepare()
+    {
+        const string Gate = "check --base HEAD~ --fail-on warning";
+        _repository.Write("inventory.yml", FromAnsible);
+        _repository.Write("ansible/hosts.ini", Hosts);
+        // The last edit undoes the one before.
+        foreach (var workers in new[] { 4, 8, 4 })
+        {
+            _repository.Write("ansible/group_vars/all.yml", $"workers: {workers}\n");
+            Consulgen(0, "prepare --no-secrets");
+            Commit();
+        }
+
+        Assert.StartsWith("No change", Consulgen(0, Gate));
+        var sums = File.ReadAllText(_repository["hosts.json.sum"]);
+        Consulgen(0, "prepare --no-secrets");
+        Assert.Equal(sums, File.ReadAllText(_repository["hosts.json.sum"]));
+
+        _repository.Write("ansible/group_vars/all.yml", "workers: 5\n");
+        Assert.StartsWith("Not checked: Export the hosts again", Consulgen(1, Gate));
+
+        _repository.Write("ansible/hosts.ini", Hosts.Replace("10.0.0.3", "10.0.0.4"));
+        Consulgen(0, "prepare --no-secrets");
+        Assert.False(File.Exists(_repository["hosts.json.sum"]));
     }
 
     [ConditionalFact("git", "ansible-inventory")]

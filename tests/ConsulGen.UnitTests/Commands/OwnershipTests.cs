@@ -121,9 +121,9 @@ public sealed class OwnershipTests : IDisposable
     [Fact]
     public void a_copy_of_the_top_of_a_repository_is_refused()
     {
-        Directory.CreateDirectory(_scratch[".git"]);
+        CreateRepository(".");
         Start("inventory.yml");
-        foreach (var (path, text) in ReadFiles())
+        foreach (var (path, text) in ReadFiles().Where(file => Path.GetFileName(file.Key) != "HEAD"))
             _scratch.Write(Path.Join("staging", Path.GetRelativePath(_scratch.Path, path)), text);
         _scratch.Write("staging/inventory.yml", Staging);
 
@@ -139,7 +139,7 @@ public sealed class OwnershipTests : IDisposable
         _scratch.Write("first/inventory.yml", Production);
         Assert.Equal(0, CurrentDirectory.Run(_scratch["first"], "prepare", "--new-cluster").ExitCode);
         Directory.Move(_scratch["first"], _scratch["clone"]);
-        Directory.CreateDirectory(_scratch["clone/.git"]);
+        CreateRepository("clone");
         var before = ReadFiles();
 
         Assert.Equal(0, CurrentDirectory.Run(_scratch["clone"], "prepare").ExitCode);
@@ -314,4 +314,12 @@ public sealed class OwnershipTests : IDisposable
 
     private Dictionary<string, string> ReadFiles() =>
         Directory.GetFiles(_scratch.Path, "*", SearchOption.AllDirectories).ToDictionary(p => p, File.ReadAllText);
+
+    /// <summary>Creates the least that Git takes for a repository.</summary>
+    private void CreateRepository(string directory)
+    {
+        _scratch.Write($"{directory}/.git/HEAD", "ref: refs/heads/main\n");
+        Directory.CreateDirectory(_scratch[$"{directory}/.git/objects"]);
+        Directory.CreateDirectory(_scratch[$"{directory}/.git/refs"]);
+    }
 }

@@ -10,8 +10,19 @@ internal sealed class SecretsReplaced : RiskRule
     {
         const string Help = "Restore the directory from Git, and run `prepare`. To replace a secret, rotate it.";
         foreach (var secrets in change.Secrets)
+        {
             foreach (var message in ListProblems(secrets))
                 report(Severity.Error, secrets.Span, message, Help, secrets.Datacenters);
+            if (secrets is { IsOldUnreadable: true, New: not null })
+                report(
+                    Severity.Error,
+                    secrets.Span,
+                    "The index of the secrets can't be read in the base revision, so these can be other secrets.",
+                    "Use the last deployed commit as `--base`. If a filter such as git-crypt stores the index there, "
+                        + "set up that filter.",
+                    secrets.Datacenters
+                );
+        }
     }
 
     private static List<string> ListProblems(SecretsChange secrets)
