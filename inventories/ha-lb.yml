@@ -34,6 +34,8 @@ services:
     checks: [{ http: "http://${address}:9100/metrics", interval: 10s }]
     weights: { passing: 10, warning: 1 }
 
+acl: false # a trusted network
+
 datacenters:
   dc1:
     servers:

@@ -15,6 +15,8 @@ agent:
   data_dir: /tmp/consul
   enable_script_checks: true
 
+acl: false # a trusted network
+
 datacenters:
   dc1:
     servers:

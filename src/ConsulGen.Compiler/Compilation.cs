@@ -122,6 +122,18 @@ public sealed record Compilation
 
     private bool Extends(Compilation other) => Bases.Any(file => other.Sources.Any(file.IsSameFile));
 
+    /// <summary>
+    /// This inventory as the old side of a change. Errors that an earlier ConsulGen didn't have count as suppressed,
+    /// because the cluster can run such an inventory.
+    /// </summary>
+    public Compilation AsOldVersion()
+    {
+        var tolerated = Findings.RemoveAll(f => f.Severity != Severity.Error || !LintSettings.Rules[f.Rule].IsNewError);
+        return tolerated.IsEmpty
+            ? this
+            : this with { Findings = Findings.RemoveRange(tolerated), Suppressed = Suppressed.AddRange(tolerated) };
+    }
+
     /// <summary>Replaces secrets in a text that contains values of the inventory.</summary>
     public string WithoutSecrets(string text) => Secrets?.Hide(text) ?? text;
 

@@ -56,10 +56,11 @@ public static class InventoryCompiler
 
         NewerConsul.SoftenFindings(topology, findings);
 
-        // 5. Apply the inventory's severities and suppressions. If no error is left, check the generated files too.
+        // 5. Apply the inventory's severities and suppressions. If the files can be rendered, check them too.
         var suppressions = Suppressions.FromYaml(parsed.YamlFiles, settings, findings);
         var reported = Linter.Finish(findings, settings, suppressions);
-        if (reported.All(f => f.Severity != Severity.Error) && ReportBundleProblems(topology, findings))
+        var canRender = reported.All(f => f.Severity != Severity.Error || settings.Rules[f.Rule].IsNewError);
+        if (canRender && ReportBundleProblems(topology, findings))
             reported = Linter.Finish(findings, settings, suppressions);
 
         var suppressed = Linter.FindSuppressed(findings, settings, suppressions);
@@ -103,7 +104,7 @@ public static class InventoryCompiler
 
         var secrets = SecretFinder.Find(root);
         var reported = Linter
-            .Finish(findings, new LintSettings(profile), Suppressions.FromAgentFiles(files, findings))
+            .Finish(findings, LintSettings.ForAgentFiles(profile), Suppressions.FromAgentFiles(files, findings))
             .Where(f => !skippedRules.Contains(f.Rule))
             .Select(f => HideSecrets(f, secrets) with { Fix = null });
         return parsed with { Findings = [.. reported], Inventory = inventory, Topology = topology, Secrets = secrets };

@@ -23,6 +23,8 @@ internal static class InventoryWriter
             top.Insert(afterConsul, ("lint", MapValue.InOrder(("ignore", ignore))));
         }
 
+        if (!hosts.Any(host => HasAcls(host.Agent)))
+            top.Insert(afterConsul, ("acl", ScalarValue.From(false)));
         if (!secrets.IsEmpty)
             top.Insert(afterConsul, ("secrets", secrets));
         if (hosts.Any(h => h.Found.Host is null))
@@ -44,6 +46,9 @@ internal static class InventoryWriter
         static bool MayNotVote(MapValue config) =>
             Voters.IsMarked(config) || config.At("autopilot", "redundancy_zone_tag") is not null;
     }
+
+    private static bool HasAcls(MapValue config) =>
+        config.Map("acl").Flag("enabled") is true || DefinitionKeys.IsSet(config, "acl_datacenter");
 
     private static MapValue Level(ImportedHost host, MapValue agent)
     {

@@ -34,6 +34,15 @@ public sealed class LintSettings(Profile profile)
         return settings;
     }
 
+    /// <summary>The settings for the files of existing agents, from which nothing is built.</summary>
+    public static LintSettings ForAgentFiles(Profile profile)
+    {
+        var settings = new LintSettings(profile);
+        if (profile == Profile.Default)
+            settings._severities["remote-script-checks"] = Severity.Warning;
+        return settings;
+    }
+
     /// <summary>Whether the inventory ignores the rule, which then counts as used.</summary>
     public bool Ignores(string rule)
     {

@@ -34,12 +34,19 @@ public static class Linter
             findings.Add(bag);
 
         LintRule.Report ReportOf(int i) =>
-            (span, message, help, fix, mayBeNew) =>
+            (span, message, help, fix, mayBeNew, isAlwaysOn) =>
             {
                 if (mayBeNew)
                     found[i].Add(NewerConsul.CreateWarning(span));
                 else
-                    found[i].Add(rules[i].Name, span, message.ToString(), help, fix, message.Shared);
+                    found[i].Add(
+                        new Finding(rules[i].Name, Severity.Error, span, message.ToString(), help)
+                        {
+                            Fix = fix,
+                            Shared = message.Shared,
+                            IsAlwaysOn = isAlwaysOn,
+                        }
+                    );
             };
 
         void CheckKeys()
@@ -80,7 +87,7 @@ public static class Linter
         bool IsShown(Finding finding) =>
             !suppressions.Hides(finding)
             && !settings.Ignores(finding.Rule)
-            && settings.SeverityOf(settings.Rules[finding.Rule]) is not null;
+            && (finding.IsAlwaysOn || settings.SeverityOf(settings.Rules[finding.Rule]) is not null);
 
         // Findings count as equal if they differ only in the Consul version, the help or the fix.
         static Finding WithoutDetails(Finding finding) =>
@@ -114,7 +121,8 @@ public static class Linter
         foreach (var finding in findings.Findings.DistinctBy(f => (f.Rule, f.Span)))
         {
             var rule = settings.Rules[finding.Rule];
-            if (ProfileCatalog.SeverityOf(rule, settings.Profile) is not { } original || original < Severity.Warning)
+            var profile = finding.IsAlwaysOn ? Profile.Production : settings.Profile;
+            if (ProfileCatalog.SeverityOf(rule, profile) is not { } original || original < Severity.Warning)
                 continue;
             if (suppressions.Hides(finding) || settings.Ignores(rule.Name) || settings.SeverityOf(rule) < original)
                 suppressed.Add(finding with { Severity = original });

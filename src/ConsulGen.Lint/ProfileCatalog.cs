@@ -40,7 +40,7 @@ public static class ProfileCatalog
         new("no-zone-spread", Severity.Info, Severity.Error),
         new("old-raft-protocol", null, Severity.Error),
         new("plaintext-secret", Severity.Warning, null),
-        new("remote-script-checks", Severity.Info, Severity.Error),
+        new("remote-script-checks", Severity.Info, null),
         new("server-without-zone", null, Severity.Warning),
         new("single-join-address", Severity.Info, null),
         new("single-server", Severity.Info, Severity.Error),

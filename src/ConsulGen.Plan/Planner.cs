@@ -18,6 +18,7 @@ public static class Planner
         if (old is { Topology: null } || next.Topology is not { } topology)
             return null;
         settings ??= new PlanSettings();
+        old = old?.AsOldVersion();
         // After such an error, the topology has substitutes for the values that couldn't be read.
         var errors = next.Findings.RemoveAll(finding => finding.Severity != Severity.Error);
         if (errors.Any(error => next.LintSettings.Rules[error.Rule] is not (LintRule or CustomRule)))

@@ -29,7 +29,7 @@ internal static class ExampleBundles
     {
         var yaml =
             name == NoDefaults
-                ? Cases.Inventory("emit", name)
+                ? TrustedNetwork.Declare(Cases.Inventory("emit", name))
                 : File.ReadAllText(Repository.PathOf($"inventories/{name}.yml"));
         var input = InventoryFiles.FromText($"{name}.yml", yaml) with { ParentName = "inventories" };
         return InventoryCompiler.Compile(input);

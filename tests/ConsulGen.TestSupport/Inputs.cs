@@ -93,7 +93,7 @@ internal static class Inputs
             files.Length == 0 ? null : (path, _) => new(Array.Find(files, f => f.Path == path), "There is none.")
         );
         var compilation = InventoryCompiler.Compile(input with { UnmergedFiles = files });
-        return AllowMissingVersion(compilation, yaml);
+        return AllowMissingVersion(TrustedNetwork.Assume(compilation), yaml);
     }
 
     public static Compilation CompileFile(string path) =>
@@ -145,5 +145,16 @@ internal static class Inputs
         string name,
         Profile profile = Profile.Default,
         FileReader? read = null
-    ) => InventoryCompiler.Compile(new InventoryFiles(sources, name, read), new CompileOptions { Profile = profile });
+    )
+    {
+        var input = new InventoryFiles(sources, name, read);
+        return TrustedNetwork.Assume(InventoryCompiler.Compile(input, new CompileOptions { Profile = profile }));
+    }
+
+    /// <summary>With the findings that the other methods leave out, except those about a release's age.</summary>
+    public static Compilation CompileExactly(string yaml)
+    {
+        var compilation = InventoryCompiler.Compile(InventoryFiles.FromText("inventory.yml", yaml));
+        return AllowMissingVersion(compilation with { Findings = compilation.Findings.RemoveAll(IsAboutAge) }, yaml);
+    }
 }

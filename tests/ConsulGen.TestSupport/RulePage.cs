@@ -26,12 +26,15 @@ internal sealed partial class RulePage(string path) : ExamplePage(path)
         return new RulePage(Repository.PathOf(path));
     }
 
-    /// <summary>Only the page about it shows that a release is old, or has a second inventory.</summary>
+    /// <summary>Only the page about it shows an old release, a second inventory, or a missing <c>acl</c>.</summary>
     public Compilation Compile(string yaml) =>
         Lines[0] switch
         {
             "# unmaintained-release" => Inputs.CompileWithAge(yaml),
-            "# inventories-overlap" => Inputs.Compile(yaml).CompareWith([Inputs.Compile(OtherInventory)]),
+            "# inventories-overlap" => TrustedNetwork.Assume(
+                Inputs.Compile(yaml).CompareWith([Inputs.Compile(OtherInventory)])
+            ),
+            "# " + TrustedNetwork.Rule => Inputs.CompileExactly(yaml),
             _ => Inputs.Compile(yaml),
         };
 

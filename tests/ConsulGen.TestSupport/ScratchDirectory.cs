@@ -8,7 +8,14 @@ internal sealed class ScratchDirectory : IDisposable
 
     public string this[string name] => LocalPath.WithSlashes(System.IO.Path.Combine(Path, name));
 
+    /// <summary>Writes a file. An inventory gets the line of <see cref="TrustedNetwork"/> if it needs one.</summary>
     public string Write(string name, string text)
+    {
+        var isYaml = System.IO.Path.GetExtension(name) is ".yml" or ".yaml";
+        return WriteExactly(name, isYaml ? TrustedNetwork.Declare(text) : text);
+    }
+
+    public string WriteExactly(string name, string text)
     {
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(this[name]) ?? Path);
         File.WriteAllText(this[name], text);

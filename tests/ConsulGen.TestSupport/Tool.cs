@@ -26,8 +26,11 @@ internal static class Tool
             ? Support.Run.Program(native, args, environment: variables.Select(v => (v.Key, v.Value)))
             : RunHere("", args, c => c with { Variable = variables.GetValueOrDefault, Clock = clock ?? c.Clock });
 
-    public static ProgramResult RunWith(string input, params string[] args) =>
-        Native is { } native ? Support.Run.Program(native, args, input) : RunHere(input, args, context => context);
+    public static ProgramResult RunWith(string input, params string[] args)
+    {
+        input = TrustedNetwork.Declare(input);
+        return Native is { } native ? Support.Run.Program(native, args, input) : RunHere(input, args, c => c);
+    }
 
     private static ProgramResult RunHere(string input, string[] args, Func<CliContext, CliContext> change)
     {

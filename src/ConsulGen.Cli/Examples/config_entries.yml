@@ -2,6 +2,7 @@ consulgen: 1
 consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
 config_entries: [{ kind: service-defaults, name: web, protocol: http }]
+acl: false
 datacenters:
   dc1:
     servers:

@@ -1,6 +1,7 @@
 consulgen: 1
 consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
+acl: false
 datacenters:
   dc1:
     servers:

@@ -2,6 +2,7 @@ consulgen: 1
 consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
 environment: { GOMAXPROCS: 4, GOMEMLIMIT: 2GiB }
+acl: false
 datacenters:
   dc1:
     servers:

@@ -2,6 +2,7 @@ consulgen: 1
 consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul, primary_datacenter: dc1 }
 federation: wan
+acl: false
 datacenters:
   dc1:
     servers:

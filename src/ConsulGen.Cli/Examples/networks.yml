@@ -2,6 +2,7 @@ consulgen: 1
 consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
 firewall: nftables
+acl: false
 datacenters:
   dc1:
     networks: [10.0.0.0/16]

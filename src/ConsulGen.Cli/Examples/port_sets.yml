@@ -2,6 +2,7 @@ consulgen: 1
 consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
 port_sets: { second: { http: 28500, dns: 28600 } }
+acl: false
 datacenters:
   dc1:
     servers:

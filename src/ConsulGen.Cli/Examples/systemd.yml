@@ -2,6 +2,7 @@ consulgen: 1
 consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
 systemd: { Service: { LimitNOFILE: 131072 } }
+acl: false
 datacenters:
   dc1:
     servers:

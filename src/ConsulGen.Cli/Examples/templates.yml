@@ -3,6 +3,7 @@ consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
 templates:
   consul.service: consul.service.liquid # from `consulgen template consul.service`
+acl: false
 datacenters:
   dc1:
     servers:

@@ -4,6 +4,7 @@ agent: { data_dir: /opt/consul }
 traits:
   monitored:
     services: { node-exporter: { port: 9100 } }
+acl: false
 datacenters:
   dc1:
     servers:

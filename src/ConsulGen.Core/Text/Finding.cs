@@ -18,6 +18,9 @@ public sealed record Finding(string Rule, Severity Severity, SourceSpan Span, st
     /// <summary>Whether the text at its position is a key or value that a later Consul could know.</summary>
     public bool IsUnknownToConsul { get; init; }
 
+    /// <summary>Whether it is shown even in the profiles in which its rule is off.</summary>
+    public bool IsAlwaysOn { get; init; }
+
     /// <summary>Sorts by position, rule and message.</summary>
     public static int Compare(Finding a, Finding b)
     {

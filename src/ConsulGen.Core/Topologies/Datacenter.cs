@@ -59,6 +59,7 @@ public sealed record Datacenter(
                     b with
                     {
                         Listeners = [.. b.Listeners.Select(l => l with { Backends = All(l.Backends) })],
+                        SiteRoute = b.SiteRoute is { } route ? route with { Backends = All(route.Backends) } : null,
                     }
                 ),
             ]

@@ -14,6 +14,14 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
     /// <summary>The ports that it forwards, in the order of Consul's ports, servers before clients.</summary>
     public ImmutableArray<Listener> Listeners { get; init; } = [];
 
+    /// <summary>
+    /// The agents behind its site if it has no listener for the API. Nothing listens for this route. Otherwise null.
+    /// </summary>
+    public Listener? SiteRoute { get; init; }
+
+    /// <summary>All ports of agents that it connects to: those of its listeners, and that of its site.</summary>
+    public ImmutableArray<Listener> Routes => SiteRoute is null ? Listeners : Listeners.Add(SiteRoute);
+
     /// <summary>Additional nginx directives. Empty for other software.</summary>
     public MapValue Nginx => Settings.Map("nginx");
 

@@ -53,9 +53,11 @@ public sealed record Site(MapValue Source, SourceSpan Span)
     public IEnumerable<int> Ports => Redirects ? [Port, HttpPort] : [Port];
 
     /// <summary>Whether nginx itself rejects some callers, by their password or their address.</summary>
-    public bool RestrictsCallers =>
-        PasswordFile is not null
-        || (!Allowed.IsEmpty && !Allowed.Any(network => network.EndsWith("/0", StringComparison.Ordinal)));
+    public bool RestrictsCallers => PasswordFile is not null || RestrictsAddresses;
+
+    /// <summary>Whether its <c>allow</c> leaves out some addresses.</summary>
+    public bool RestrictsAddresses =>
+        !Allowed.IsEmpty && !Allowed.Any(network => network.EndsWith("/0", StringComparison.Ordinal));
 
     /// <summary>The team's files that nginx reads for it, each with its key.</summary>
     public IEnumerable<(string Key, string Path)> TeamFiles =>
@@ -99,7 +101,7 @@ public sealed record SiteUpstream(string Scheme, ImmutableArray<Agent> Agents, I
 
     /// <summary>
     /// The upstream of a host's site. An agent's site uses that agent. A load balancer's site uses the agents of its
-    /// <c>https</c> listener, or else of its <c>http</c> listener, and prefers servers to clients.
+    /// <c>https</c> route, or else of its <c>http</c> route, and prefers servers to clients.
     /// </summary>
     /// <returns>Null without a site, and if no agent has an API for it.</returns>
     public static SiteUpstream? Find(Host host) =>
@@ -107,15 +109,28 @@ public sealed record SiteUpstream(string Scheme, ImmutableArray<Agent> Agents, I
         {
             { Site: null } => null,
             Agent agent => FromAgent(agent),
-            _ => FromListeners(((LoadBalancer)host).Listeners),
+            _ => FromListeners(((LoadBalancer)host).Routes),
         };
-
-    /// <summary>Whether a host has a site that forwards to this agent.</summary>
-    public static bool Leads(Host proxy, Agent agent) =>
-        Find(proxy)?.Agents.Any(backend => backend.BundlePath == agent.BundlePath) is true;
 
     /// <summary>The file from which nginx reads the agents' CA. The load balancers of a machine share one.</summary>
     public static string GetCaPath(Host host) => $"/etc/nginx/{host.Unit}-ca.pem";
+
+    /// <summary>
+    /// Chooses the <see cref="LoadBalancer.SiteRoute"/>: the servers, unless only clients have <c>ui</c>. It prefers
+    /// HTTPS.
+    /// </summary>
+    internal static Listener? ChooseRoute(LoadBalancer balancer, ImmutableArray<Agent> agents)
+    {
+        if (balancer.Site is not { } site || balancer.Listeners.Any(l => l.Name.Name is "http" or "https"))
+            return null;
+        var withUi = agents.Where(agent => agent.Security.Ui is not null).ToList();
+        var chosen = withUi.Count > 0 && !withUi.Exists(a => a.IsServer) ? withUi : agents.Where(a => a.IsServer);
+        if (chosen.FirstOrDefault() is not { } first)
+            return null;
+        var port = PortName.Find(WebUi.PortOf(first))!;
+        var backends = chosen.Where(agent => agent.Ports[port.Name].IsOpen && agent.Address.Length > 0);
+        return new Listener(port, site.Port, first.Role, [.. backends], site.Span) { Binds = [] };
+    }
 
     private static SiteUpstream? FromAgent(Agent agent)
     {

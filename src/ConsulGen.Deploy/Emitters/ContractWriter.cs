@@ -168,6 +168,7 @@ internal static class ContractWriter
         var server = agent is { IsServer: true } ? agent : null;
         var services = agent?.ListedServiceNames;
         var advertises = agent is null ? null : AdvertisedAddress.SettingOf(agent)?.Text ?? "detected";
+        var skipsEntries = server is not null && RaftReplay.CanSkipEntries(server, topology.Templates);
 
         // Servers don't list the members of other partitions or network segments.
         var isListed = agent is null || (Tenancy.PartitionOf(agent) is null && agent.Config["segment"] is null);
@@ -194,7 +195,7 @@ internal static class ContractWriter
             ("security", server is null ? null : DescribePhases(server)),
             ("protections", agent is { IsManaged: true } ? string.Join(' ', Protections.List(agent)) : null),
             ("rejoin_seconds", server is null ? null : FindRejoinSeconds(server)),
-            ("skips_entries", server is not null && RaftReplay.CanSkipEntries(server) ? true : null),
+            ("skips_entries", skipsEntries ? true : null),
             ("checks", agent is null || !isListed ? null : DescribeChecks(agent)),
             ("definitions", agent is null || !isListed ? null : ServiceDefinitions.Describe(agent)),
             ("services", isListed && services?.Any() is true ? JsonLines.List(services.Select(s => (JsonNode)s)) : null)

@@ -14,7 +14,9 @@ public sealed class AgentLinter
     /// <summary>These rules are about inventories, or about files that ConsulGen writes.</summary>
     private static readonly ImmutableHashSet<string> InventoryRules =
     [
+        "acl-undecided",
         "agent-uses-system-directory",
+        "command-lacks-workaround",
         "external-binary-unset",
         "flag-configures-agent",
         "forbidden-character",
@@ -23,6 +25,8 @@ public sealed class AgentLinter
         "lookup-finds-nothing",
         "plaintext-secret",
         "public-address-without-firewall",
+        "remote-exec-without-token",
+        "server-can-lose-entries",
         "system-trust-store",
         "undeclared-service",
         "unused-secret",

@@ -47,10 +47,12 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
                 levels.Add(agent.IsEmpty ? level : level.With("agent", agent));
             }
 
+        (string, Value)[] withoutAcls = settings["acl.enabled"] == "false" ? [("acl", ScalarValue.From(false))] : [];
         var root = MapValue.InOrder([
             ("consulgen", ScalarValue.From(1)),
             ("imported", ScalarValue.From(true)),
             ("managed", ScalarValue.From(false)),
+            .. withoutAcls,
             .. InventoryTree.Create([.. hosts], [.. levels]),
         ]);
         return IgnoreRules(root, "the API doesn't show these settings", f => RulesForUnknownSettings.Contains(f.Rule));

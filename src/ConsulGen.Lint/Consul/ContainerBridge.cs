@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>A network interface that a container runtime creates, with the defaults from its documentation.</summary>
@@ -19,6 +21,21 @@ internal sealed partial record ContainerBridge(string Interface, string Address,
 
     /// <summary>Docker creates its bridge when it starts. Other runtimes wait for their first container.</summary>
     public bool NeedsContainer => Interface != "docker0";
+
+    /// <summary>Whether the agent listens only on addresses for its own host and the containers there.</summary>
+    public static bool IsOnlyForContainers(AccessPath path)
+    {
+        if (!path.IsDirect)
+            return false;
+        var binds = Listening.KnownBindsOf(path.Agent, path.Port);
+        var hasOtherTemplate = !Listening.IsKnown(path.Agent, path.Port) && FindInTemplate(path.Span.Text) is null;
+        return !hasOtherTemplate && binds.All(IsLocal);
+
+        static bool IsLocal(string address) =>
+            Core.Consul.Address.IsLoopback(address)
+            || address.StartsWith("169.254.", StringComparison.Ordinal)
+            || Defaults.Any(bridge => bridge.Address == address);
+    }
 
     /// <summary>The name of the first bridge that a go-sockaddr template selects. Null if there is none.</summary>
     public static string? FindInTemplate(string text) =>

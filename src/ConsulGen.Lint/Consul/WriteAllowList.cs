@@ -8,12 +8,17 @@ internal static class WriteAllowList
 {
     public static bool IsSet(Agent agent) => ListNetworks(agent).Any();
 
-    /// <summary>Whether the agent accepts the writes that the site of this host forwards.</summary>
-    public static bool LetsSiteWrite(Agent agent, Host proxy)
+    /// <summary>Whether the list doesn't keep the callers on this path from writing.</summary>
+    public static bool LetsWrite(AccessPath path)
     {
-        var local = SiteUpstream.Find(proxy) is { } upstream ? Listening.LocalAddressOf(agent, upstream.Scheme) : null;
-        var source = proxy is Agent ? local ?? proxy.Address : proxy.Address;
-        return !IsSet(agent) || ListNetworks(agent).Any(network => Network.Contains(network, source));
+        var (agent, proxy) = (path.Agent, path.Entrance);
+        if (!path.IsApi || !IsSet(agent))
+            return true;
+        if (path.IsDirect)
+            return ListNetworks(agent).Any(network => network.EndsWith("/0", StringComparison.Ordinal));
+        // The agent sees only the address of the proxy.
+        var source = proxy is Agent ? Listening.LocalAddressOf(agent, path.Port) ?? proxy.Address : proxy.Address;
+        return ListNetworks(agent).Any(network => Network.Contains(network, source));
     }
 
     private static IEnumerable<string> ListNetworks(Agent agent) =>

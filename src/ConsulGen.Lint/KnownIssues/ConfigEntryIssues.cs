@@ -67,7 +67,7 @@ internal static class ConfigEntryIssues
             "1.22.0",
             null,
             "the service mesh, and a server without ConsulGen's systemd unit, or with script checks or watches",
-            (a, _) => RaftReplay.CanSkipEntries(a),
+            (a, _) => RaftReplay.IsAffected(a) && !RaftReplay.CanUseSocket(a),
             "A server that starts often skips configuration entries and sidecars in its Raft log, and then has other "
                 + "data than the leader.",
             "agent/netutil/network.go and agent/consul/state/catalog.go; run with 1.22.7 and 2.1.0-dev",
@@ -78,7 +78,7 @@ internal static class ConfigEntryIssues
     ];
 
     /// <summary>Entries that name no service get none: configEntryHasVirtualIP in agent/consul/state.</summary>
-    private static bool AssignsVirtualIps(Topology topology) =>
+    internal static bool AssignsVirtualIps(Topology topology) =>
         topology.AllConfigEntries.Any(entry => entry.Kind is not ("mesh" or "proxy-defaults"))
         || topology.Definitions.Any(definitions => definitions.Services.Any(DefinitionKeys.IsInMesh));
 

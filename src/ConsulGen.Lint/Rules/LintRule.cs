@@ -21,12 +21,14 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
     /// <summary>Reports a finding: position, message, help, and an exact fix if there is one.</summary>
     /// <param name="mayBeNew">Whether the agent's Consul is newer than ConsulGen, and could know the word at the
     /// position. The finding is then the warning of <see cref="NewerConsul"/>.</param>
+    /// <param name="isAlwaysOn">See <see cref="Finding.IsAlwaysOn"/>.</param>
     public delegate void Report(
         SourceSpan span,
         RuleMessage message,
         string help,
         Fix? fix = null,
-        bool mayBeNew = false
+        bool mayBeNew = false,
+        bool isAlwaysOn = false
     );
 
     /// <summary>
@@ -36,11 +38,11 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
     protected static Report OncePerPosition(Report report)
     {
         var reported = new HashSet<SourceSpan>();
-        return (span, message, help, fix, mayBeNew) =>
+        return (span, message, help, fix, mayBeNew, isAlwaysOn) =>
         {
             var isFirst = reported.Add(span);
             if (isFirst)
-                report(span, message, help, fix, mayBeNew);
+                report(span, message, help, fix, mayBeNew, isAlwaysOn);
         };
     }
 }
@@ -106,6 +108,11 @@ public class RuleDescriptor(string? name = null) : DocumentedRule(name)
 
     /// <summary>Whether it needs several inventories. To ignore it is then never an unused suppression.</summary>
     public bool ComparesInventories { get; init; }
+
+    /// <summary>
+    /// Whether an earlier ConsulGen built inventories with this error. The old side of a plan can then have it.
+    /// </summary>
+    public bool IsNewError { get; init; }
 
     /// <summary>The page's file, and a last section that says whether and how you can ignore the rule.</summary>
     public override string Page => $"{base.Page}\n## Options\n\n{DescribeOptions()}\n";

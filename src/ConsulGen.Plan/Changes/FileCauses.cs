@@ -88,7 +88,7 @@ internal static class FileCauses
                 return kind == FileKind.PoolPorts;
             // The load balancers of a machine share their files, and those depend on the settings of the backends.
             var balancers = change.New.MachineOf(host).LoadBalancers;
-            var backends = balancers.SelectMany(balancer => balancer.Listeners).SelectMany(one => one.Backends);
+            var backends = balancers.SelectMany(balancer => balancer.Routes).SelectMany(one => one.Backends);
             IEnumerable<Host> others = balancers.Where(other => other.BundlePath != host.BundlePath);
             if (kind is FileKind.Proxy or FileKind.Site or FileKind.Installation)
                 others = others.Concat(backends);

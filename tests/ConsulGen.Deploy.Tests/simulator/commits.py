@@ -235,6 +235,7 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
             {"kind": "service-defaults", "name": name, "protocol": "http"}
             for name in (["web", "db"] if variant.has_second_entry else ["web"])
         ],
+        "lint": {"ignore": {"api-unencrypted": "the model has no TLS"}},
         "kv": {"app/rack": "b" if variant.reloads else "a", "app/counter": {"value": 1, "once": True}},
         "datacenters": {"dc1": dc1},
     }

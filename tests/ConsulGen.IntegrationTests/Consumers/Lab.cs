@@ -44,7 +44,19 @@ internal static class Lab
         var directory = Repository.PathOf("tests/lab/scenarios");
         var inventory = File.ReadAllText($"{directory}/{name}.yml")
             .Replace("1.21.4", version, StringComparison.Ordinal);
+        // The scenarios call the API and DNS from other hosts, also in versions that have one token for both.
+        var hasAcls = Regex.IsMatch(inventory, "(?m)^acl:(?! false)");
+        if (hasAcls && ConsulVersion.Parse(version) < ConsulVersion.Parse("1.17.0"))
+            inventory = IgnoreRule(inventory, "default-token-exposed");
         return Run("prod", inventory, $"{variables} bash {Shell.Word($"{directory}/{scenario}.sh")}", environment);
+    }
+
+    private static string IgnoreRule(string inventory, string rule)
+    {
+        const string Start = "lint: { ignore: { ";
+        return inventory.Contains(Start, StringComparison.Ordinal)
+            ? inventory.Replace(Start, $"{Start}{rule}: a lab, ", StringComparison.Ordinal)
+            : Regex.Replace(inventory, "(?m)^datacenters:", $"{Start}{rule}: a lab }} }}\n$0");
     }
 
     /// <summary>An example for another release of Consul.</summary>

@@ -72,9 +72,9 @@ public sealed class BuildTests : IDisposable
     {
         var inventory = _scratch.Write("small.yml", Small);
         Tool.Run("build", inventory, "-o", _scratch["out"]);
-        File.WriteAllText(inventory, Small.Replace("[1:3]", "[1:2]", StringComparison.Ordinal));
+        _scratch.Write("small.yml", Small.Replace("[1:3]", "[1:2]", StringComparison.Ordinal));
         Assert.Equal(1, Tool.Run("build", inventory, "-o", _scratch["out"]).ExitCode);
-        File.WriteAllText(inventory, Small);
+        _scratch.Write("small.yml", Small);
         Assert.Equal(0, Tool.Run("build", inventory, "-o", _scratch["out"], "--check").ExitCode);
     }
 

@@ -104,7 +104,7 @@ public sealed class ExtendsTests : IDisposable
     [Fact]
     public void an_incomplete_base_stands_for_the_inventories_that_extend_it()
     {
-        _scratch.Write("base.yml", "traits: { spare: {} }\nagent: { Log_Level: WARN }\n");
+        _scratch.Write("base.yml", "traits: { spare: {} }\nagent: { Log_Level: WARN }\nacl: false\n");
         _scratch.Write("prod.yml", "extends: base.yml\n" + Cluster);
         _scratch.Write("test.yml", "extends: base.yml\n" + Cluster.Replace("10.0.", "10.1.", StringComparison.Ordinal));
 
@@ -139,7 +139,7 @@ public sealed class ExtendsTests : IDisposable
     public void a_transition_edits_copies_of_the_base()
     {
         _scratch.Write("old.yml", "name: prod\n" + Cluster);
-        _scratch.Write("common/base.yml", Cluster + "gossip: {}\n");
+        _scratch.Write("common/base.yml", Cluster + "acl: false\ngossip: {}\n");
         _scratch.Write("envs/prod.yml", "extends: ../common/base.yml\n");
 
         Assert.Matches("^t/1-keys/envs/prod.yml ", Run(0, "transition gossip-encryption old.yml envs/prod.yml -o t"));

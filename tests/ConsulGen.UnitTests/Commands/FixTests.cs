@@ -7,7 +7,7 @@ namespace ConsulGen.Tests.Commands;
 public sealed class FixTests : IDisposable
 {
     private const string Hosts =
-        "datacenters: { dc1: { servers: { hosts: { \"s[1:3]\": { address: \"10.0.0.[1:3]\" } } } } }\n";
+        "datacenters: { dc1: { servers: { hosts: { \"s[1:3]\": { address: \"10.0.0.[1:3]\" } } } } }\nacl: false\n";
 
     private readonly ScratchDirectory _scratch = new();
 
@@ -156,7 +156,7 @@ public sealed class FixTests : IDisposable
     [Theory]
     [InlineData(
         "a value that is refused",
-        "name: x\ndatacenters: { dc1: { servers: { hosts: { s: { address: 10.0.0.1, node_id: 1234 } } } } }\n"
+        "acl: false\ndatacenters: { dc1: { servers: { hosts: { s: { address: 10.0.0.1, node_id: 1234 } } } } }\n"
     )]
     [InlineData("what stands below", "Gossip: { key: nowhere }\n" + Hosts)]
     public void causes_no_new_error(string why, string text)

@@ -7,7 +7,7 @@ public sealed class FixedLinkTests
     public void a_link_is_followed_from_its_own_directory()
     {
         const string hosts =
-            "datacenters: { dc1: { servers: { hosts: { \"s[1:3]\": { address: \"10.0.0.[1:3]\" } } } } }\n";
+            "acl: false\ndatacenters: { dc1: { servers: { hosts: { \"s[1:3]\": { address: \"10.0.0.[1:3]\" } } } } }\n";
         using var scratch = new ScratchDirectory();
         var path = scratch.Write("real.yml", "consul: { version: 1.21.4 }\nagent: { Log_Level: INFO }\n" + hosts);
         File.CreateSymbolicLink(scratch["link.yml"], "real.yml");

@@ -99,10 +99,10 @@ public sealed class PortabilityTests : IDisposable
     [Fact]
     public void a_host_can_change_the_case_of_its_name()
     {
-        File.WriteAllText(_path, Inventory.Replace("web", "WEB", StringComparison.Ordinal));
+        _scratch.Write(_path, Inventory.Replace("web", "WEB", StringComparison.Ordinal));
         Build(_path);
         _scratch.Write("out/prod/hosts/dc1/WEB1/.DS_Store", "icons");
-        File.WriteAllText(_path, Inventory);
+        _scratch.Write(_path, Inventory);
 
         Build(_path);
         Build(_path, "--check");

@@ -20,7 +20,7 @@ public partial class SingularTests
         Of($"servers: {{ hosts: {{ {Server}, {Replica} }} }}, {Client}")
             + """
                 acl: { enabled: true }
-                tls: {}
+                tls: { https: true }
                 prometheus: { scrape_agents: true, token_file: /etc/prometheus/consul.token, alerts: true }
                 """,
         Of("clients: { hosts: { c1: { address: 10.0.0.3, agent: { retry_join: [10.0.9.1] } } } }"),

@@ -6,7 +6,7 @@ public sealed class CompilerExampleTests
     private const string OneServer = "datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }\n";
 
     [Theory]
-    [InlineData("consul: { version: 1.22.7 }", "hosts/dc1/s1/rootfs/etc/consul.d/consul.hcl")]
+    [InlineData("acl: false\nconsul: { version: 1.22.7 }", "hosts/dc1/s1/rootfs/etc/consul.d/consul.hcl")]
     [InlineData("consul: { versoin: 1.22.7 }", "line 2: unknown-key: ")]
     public void the_example_prints_findings_and_files(string line, string expected)
     {

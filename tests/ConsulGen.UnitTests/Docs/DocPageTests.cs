@@ -34,7 +34,10 @@ public sealed partial class DocPageTests
                     block.Groups["text"].Value
                 );
                 if (name.Length > 0)
-                    scratch.Write(name, kind == "diff" ? ApplyDiff(File.ReadAllText(scratch[name]), text) : text);
+                    scratch.WriteExactly(
+                        name,
+                        kind == "diff" ? ApplyDiff(File.ReadAllText(scratch[name]), text) : text
+                    );
                 return kind == "console" ? $"```console\n{Run(text, scratch.Path)}```" : block.Value;
             });
         Golden.CheckFile(Repository.PathOf(page), shown);

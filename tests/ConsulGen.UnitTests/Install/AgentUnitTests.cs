@@ -7,13 +7,16 @@ public sealed class AgentUnitTests
     private const string Wrapper = $"/bin/sh -c 'export \"$$0\" && exec \"$$@\"' {Variable}";
 
     [Theory]
-    [InlineData("/opt/run-consul", $"{Wrapper} /opt/run-consul")]
-    [InlineData("-!/bin/nice consul agent", $"-!{Wrapper} /bin/nice consul agent")]
-    [InlineData("@/usr/bin/consul a-name agent", $"{Wrapper} /usr/bin/consul agent")]
-    [InlineData("/opt/a$b $FLAGS", $"{Wrapper} /opt/a$$b $FLAGS")]
-    [InlineData(":/opt/a$b", $":/bin/sh -c 'export \"$0\" && exec \"$@\"' {Variable} /opt/a$b")]
-    public void an_own_command_gets_the_socket_for_the_bind_address(string own, string expected) =>
-        Assert.Equal([expected], ReadValues("ExecStart", $"ExecStart: '{own}'"));
+    [InlineData("/opt/run-consul")]
+    [InlineData("-!/bin/nice consul agent")]
+    [InlineData("@/usr/bin/consul a-name agent")]
+    [InlineData("/opt/a$b $FLAGS")]
+    public void an_own_command_stays_as_it_is_written(string own) =>
+        Assert.Equal([own], ReadValues("ExecStart", $"ExecStart: '{own}'"));
+
+    [Fact]
+    public void the_built_in_command_gets_the_socket_for_the_bind_address() =>
+        Assert.StartsWith(Wrapper, Assert.Single(ReadValues("ExecStart", "Nice: 1")), StringComparison.Ordinal);
 
     [Fact]
     public void own_commands_run_after_the_wait_and_null_removes_it()

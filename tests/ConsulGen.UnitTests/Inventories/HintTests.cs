@@ -44,7 +44,7 @@ public sealed class HintTests
     [InlineData("queries: { web: { service: web } }", "`prepared_queries`", "prepared_queries: { a: { service: a } }")]
     [InlineData("format: json", "`consul: { config_format: json }`", "consul: { config_format: json }")]
     [InlineData("consul: { format: json }", "`config_format`", "consul: { config_format: json }")]
-    [InlineData("site: { server_name: c.example.org }", "below `servers`, `clients` or `load_balancers`", "")]
+    [InlineData("site: { server_name: c, allow: 10.9.0.1 }", "below `servers`, `clients` or `load_balancers`", "")]
     [InlineData("encrypt: true", "`gossip: true`", "gossip: true")]
     [InlineData("iface: eth0", "`agent: { bind_addr:", """agent: { bind_addr: '{{ GetInterfaceIP "eth0" }}' }""")]
     [InlineData(

@@ -34,19 +34,19 @@ public sealed class SiteTests
     [InlineData(
         "acl: true\nsecrets: { reader: { env: READER } }",
         Named + ", agent: { acl: { tokens: { default: { secret: reader } } } }",
-        "site-unprotected",
+        "site-shares-rights",
         "the default token"
     )]
     [InlineData(
-        "acl: true\ntls: { https: true }",
+        "acl: true\ntls: { https: true }\nlint: { ignore: { api-unencrypted: a test } }",
         Named + ", agent: { tls: { https: { verify_incoming: true } } }",
-        "site-unprotected",
+        "site-shares-rights",
         "without the client certificate"
     )]
     [InlineData(
         "acl: true",
         Named + ", agent: { http_config: { allow_write_http_from: [127.0.0.0/8] } }",
-        "site-unprotected",
+        "site-shares-rights",
         "sees only the address of nginx"
     )]
     [InlineData(
@@ -63,7 +63,7 @@ public sealed class SiteTests
         "only 200"
     )]
     [InlineData(
-        "acl: true\ntls: { https: true }",
+        "acl: true\ntls: { https: true }\nlint: { ignore: { api-unencrypted: a test } }",
         "site: { server_name: a, allow: 10.9.0.1 }, "
             + "agent: { ports: { http: -1 }, tls: { https: { verify_incoming: true } } }",
         "site-unusable",
@@ -93,7 +93,6 @@ public sealed class SiteTests
     public void one_protection_is_enough(string top, string servers) => Assert.Empty(Lint(top, servers));
 
     [Theory]
-    [InlineData($"{Named}, listeners: {{ servers: [dns] }}", "site-unusable", "no `https` or `http` listener")]
     [InlineData(
         $"site: {{ server_name: a, {Tls} }}, listeners: {{ servers: [http] }}, agent: {{ ports: {{ http: 80 }} }}",
         "port-collision",

@@ -77,7 +77,6 @@ public sealed class JudgmentTests
     [InlineData("firewall: { allow: { https: any } }", "port-exposed")]
     [InlineData("firewall: { allow: { dns: [0.0.0.0/1] } }", "port-exposed")]
     [InlineData("clients: { hosts: { db1: { address: 10.0.2.1, firewall: null } } }", "port-exposed")]
-    [InlineData("acl: { default_policy: allow }", "protection-removed")]
     [InlineData("acl: { down_policy: allow }", "protection-removed")]
     [InlineData("consul: { sandbox: false }", "protection-removed")]
     [InlineData("servers: { backup: false }", "protection-removed")]

@@ -61,7 +61,9 @@ public sealed class PhaseTests
         ],
     };
 
-    public static TheoryData<string, int, int> Steps() => Changes((_, from, to) => Math.Abs(from - to) == 1);
+    /// <summary>The way back from <c>deny</c> to <c>allow</c> needs an acceptance.</summary>
+    public static TheoryData<string, int, int> Steps() =>
+        Changes((what, from, to) => Math.Abs(from - to) == 1 && (what, from, to) != ("acl-enforced", 3, 2));
 
     /// <summary>Turning ACLs off, or adding a token early, skips no phase.</summary>
     public static TheoryData<string, int, int> Skips() =>

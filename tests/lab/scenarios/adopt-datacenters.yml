@@ -1,5 +1,6 @@
 # Only the machines for adopt-datacenters.sh, which installs Consul on them without ConsulGen.
 consul: { version: 1.21.4 }
+acl: false
 datacenters:
   dc1:
     servers: { hosts: { server1: { address: 192.168.1.1 } } }

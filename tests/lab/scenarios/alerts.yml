@@ -6,6 +6,7 @@ tls: {}
 backup: { every: 1h }
 prometheus: { address: 10.255.255.254, scrape_agents: true, scrape_interval: 5s, alerts: true, dashboard: true }
 lint: { ignore: { single-server: a small lab, known-bad-release: a lab, unmaintained-release: a lab } }
+acl: false
 datacenters:
   dc1:
     servers:

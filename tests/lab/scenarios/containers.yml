@@ -4,6 +4,7 @@ consul: { version: 1.21.4 }
 agent: { disable_update_check: true }
 gossip: {}
 lint: { ignore: { single-server: a test } }
+acl: false
 datacenters:
   dc1:
     servers:

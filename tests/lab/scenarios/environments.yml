@@ -1,5 +1,6 @@
 # The machines for environments.sh, which writes its own inventories.
 consul: { version: 1.21.4 }
+acl: false
 datacenters:
   dc1:
     servers:

@@ -2,6 +2,7 @@ consulgen: 1
 name: prod
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, disable_update_check: true }
+acl: false
 datacenters:
   dc1:
     servers:

@@ -4,6 +4,7 @@ consul: { version: 1.21.4, user: root }
 agent: { data_dir: /opt/consul, disable_update_check: true }
 gossip: {}
 dns_forward: unbound
+acl: false
 datacenters:
   dc1:
     servers:

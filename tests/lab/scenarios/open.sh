@@ -2,7 +2,7 @@
 # Two datacenters without ACLs: Consul confirms reloads, and the first datacenter can be removed.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-change 'first start' '/server[23]:/d' '/^\(firewall\|backup\|acl\|tls\)/d' '/^config_entries/,+1d' \
+change 'first start' '/server[23]:/d' '/^\(firewall\|backup\|tls\|lint\)/d' 's/^acl:.*/acl: false/' '/^config_entries/,+1d' \
     '$a\  dc2: { servers: { hosts: { far1: { address: 10.2.0.1 } } } }'
 
 change 'a reload' 's/rack: a/rack: b/'

@@ -12,7 +12,7 @@ acl: {}
 firewall: nftables
 backup: { every: 1h, dir: /var/backups/consul, token_file: /etc/consul.d/backup.token }
 prometheus: { address: 10.255.255.254, scrape_agents: true, scrape_interval: 5s, alerts: true }
-lint: { ignore: { single-server: a small lab, known-bad-release: a lab, unmaintained-release: a lab } }
+lint: { ignore: { api-unencrypted: a lab, single-server: a lab, known-bad-release: a lab, unmaintained-release: a lab } }
 datacenters:
   dc1:
     config_entries:

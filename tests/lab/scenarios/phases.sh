@@ -4,7 +4,7 @@
 
 turn_on() { # KIND
     local phase
-    cp "$INVENTORY" "$HOME/goal.yml" && echo "$1: {}" >>"$HOME/goal.yml"
+    { sed "/^$1:/d" "$INVENTORY" && echo "$1: {}"; } >"$HOME/goal.yml"
     fails 'Blocked' consulgen plan "$INVENTORY" "$HOME/goal.yml"
     succeeds consulgen transition "$1" "$INVENTORY" "$HOME/goal.yml" -o "$HOME/$1"
     for phase in "$HOME/$1"/*.yml; do
@@ -14,13 +14,13 @@ turn_on() { # KIND
     done
 }
 
-change 'first start' '/^tls:/d' '/^acl:/d' '/^backup:/d' '/^firewall:/d' '/web2:/d'
+change 'first start' '/^tls:/d' 's/^acl:.*/acl: false/' '/^backup:/d' '/^firewall:/d' '/web2:/d'
 cp "$INVENTORY" "$HOME/deployed.yml"
 start_writer web1
 turn_on tls
 if [[ $(consul_version) == 1.@([0-9]|10).* ]]; then
     title 'this version needs an upgrade for ACLs'
-    echo 'acl: { default_policy: allow, tokens: null }' >>"$INVENTORY"
+    edit 's/^acl:.*/acl: { default_policy: allow, tokens: null }/'
     fails 'acls-need-upgrade' apply
     says 'First upgrade the servers to Consul 1.11.0' 'Nothing was changed'
 else

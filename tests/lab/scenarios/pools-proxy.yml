@@ -6,6 +6,7 @@ agent: { disable_update_check: true }
 config_entries:
   - { kind: service-defaults, name: web, protocol: http }
 lint: { ignore: { api-without-acl: the lab has its own network } }
+acl: false
 datacenters:
   dc1:
     networks: [10.0.0.0/16]

@@ -1,5 +1,6 @@
 # Only the machines. The team's inventory is that of the README.
 consul: { version: 1.21.4 }
+acl: false
 datacenters:
   dc1:
     servers:

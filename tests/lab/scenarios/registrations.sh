@@ -89,7 +89,7 @@ says 'leave with their machines: exporter on server1.'
 check_that_health_changes
 
 title 'ACLs are turned on, as in the guide'
-print_block yaml 3 | cat "$INVENTORY" - >"$HOME/new.yml"
+print_block yaml 3 | cat <(sed '/^acl: false/d' "$INVENTORY") - >"$HOME/new.yml"
 succeeds consulgen transition acl "$INVENTORY" "$HOME/new.yml" -o "$HOME/phases"
 cp "$HOME/phases/1-allow.yml" "$INVENTORY"
 succeeds apply --new-cluster

@@ -5,6 +5,7 @@ agent: { client_addr: 0.0.0.0, disable_update_check: true }
 gossip: {}
 tls: {}
 acl: {}
+lint: { ignore: { api-unencrypted: a lab } }
 datacenters:
   dc1:
     servers:

@@ -2,6 +2,7 @@ name: prod
 consul: { version: 1.21.4 }
 agent: { disable_update_check: true, retry_interval: 2s, domain: consul.home.arpa, node_meta: { rack: a } }
 lint: { ignore: { single-server: a small lab, systemd-required: systemd runs runit in the lab } }
+acl: false
 datacenters:
   dc1:
     servers:

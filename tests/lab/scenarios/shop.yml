@@ -5,7 +5,7 @@ agent: { disable_update_check: true, limits: { http_max_conns_per_client: 1000 }
 gossip: true
 acl: true
 ui: true
-lint: { ignore: { single-server: a test cluster } }
+lint: { ignore: { restriction-bypassed: the scenario calls both, single-server: a test cluster } }
 datacenters:
   dc1:
     servers:

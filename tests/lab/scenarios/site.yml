@@ -27,6 +27,5 @@ datacenters:
         server1: { address: 10.0.0.1 }
     load_balancers:
       traits: [published]
-      listeners: { servers: [https] }
       hosts:
         lb1: { address: 10.0.0.11 }

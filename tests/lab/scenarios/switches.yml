@@ -22,6 +22,7 @@ traits:
         connect: { sidecar_service: { checks: [{ tcp: "127.0.0.1:22", interval: 10s }] } }
   db: { services: { db: { port: 5432, checks: [{ tcp: "127.0.0.1:22", interval: 30s }] } } }
   cache: { services: { cache: { port: 6379, checks: [{ tcp: "127.0.0.1:22", interval: 30s }] } } }
+acl: false
 datacenters:
   dc1:
     servers:

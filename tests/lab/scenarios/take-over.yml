@@ -1,5 +1,6 @@
 # Only the machines for take-over.sh, which installs Consul on them without ConsulGen.
 consul: { version: 1.21.4 }
+acl: false
 datacenters:
   dc1:
     servers:

@@ -14,6 +14,7 @@ agent:
 systemd: { Service: { StandardOutput: "append:/var/log/consul/consul.log" } }
 dns_forward: dnsmasq
 backup: true
+acl: false
 datacenters: { dc1: { servers: { hosts: { server1: { address: 10.0.0.1 } } } } }
 END
 if vm 'server1/install.sh apply' &>refusal; then fail 'The binary was accepted.'; fi

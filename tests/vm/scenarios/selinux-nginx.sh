@@ -15,6 +15,7 @@ copy_consul /usr/local/bin/consul
 write_inventory <<END
 consul: { version: $version }
 agent: { client_addr: 0.0.0.0 }
+acl: false
 datacenters:
   dc1:
     servers: { hosts: { server1: { address: 10.0.0.1 } } }

@@ -21,6 +21,7 @@ write_inventory <<END
 consul: { version: $version }
 agent: { client_addr: 0.0.0.0 }
 firewall: nftables
+acl: false
 datacenters:
   dc1:
     servers:

@@ -5,13 +5,13 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>Writes the units that keep a starting server from skipping entries. See <see cref="RaftReplay"/>.</summary>
-internal sealed partial class BindAddressEmitter : IAgentEmitter
+internal sealed class BindAddressEmitter : IAgentEmitter
 {
     public FileKind Kind => FileKind.Unit;
 
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
-        if (!RaftReplay.IsProtected(agent))
+        if (!RaftReplay.IsProtected(agent, templates))
             return [];
         var model = new BindAddressModel(agent);
         var units = agent.Install.UnitDir;
@@ -28,50 +28,6 @@ internal sealed partial class BindAddressEmitter : IAgentEmitter
 
         HostFile Render(string path, string template) => new(path, templates.Render(template, Systemd.Argument, model));
     }
-
-    /// <summary>
-    /// Rewrites the unit's <c>ExecStart</c>, so that a shell sets <c>CONSUL_HTTP_ADDR</c> to the socket and then starts
-    /// the agent. <c>Environment</c> would also affect the unit's other commands, and an <c>EnvironmentFile</c> could
-    /// replace the value. The <c>env</c> of uutils 0.0.30 would stay the main process, so a reload would kill it and
-    /// the agent.
-    /// </summary>
-    public static void PassSocketToAgent(IniFile unit, Agent agent)
-    {
-        const string Service = "Service";
-        var commands = unit.Find(Service, "ExecStart");
-        // An empty value only resets the list of commands.
-        if (commands.Find(command => command.Setting?.Value != "") is not { } first)
-            return;
-        var socket = new BindAddressModel(agent).Name;
-        // Without this line, the journal would name the agent "sh".
-        if (unit.Find(Service, "SyslogIdentifier").Count == 0)
-            unit.InsertBefore(first, IniLine.CreateDirective(Service, "SyslogIdentifier", "consul"));
-        var reason = $"The variable works around a bug of Consul, which {socket}.socket describes.";
-        unit.InsertBefore(first, IniLine.CreateComment(Service, reason));
-        var variable = Systemd.Argument($"CONSUL_HTTP_ADDR=unix:///run/{socket}.sock");
-        var wrapped = commands.Select(command => StartCommand().Replace(command.Setting!.Value.Value, Wrap));
-        unit.Replace(Service, "ExecStart", [.. wrapped.Select(CreateStartCommand)]);
-
-        static IniLine CreateStartCommand(string value) =>
-            IniLine.CreateDirective(Service, "ExecStart", Systemd.PreventLineContinuation(value));
-
-        string Wrap(Match command)
-        {
-            var prefix = string.Concat(command.Groups["prefix"].Captures);
-            var start = $"""/bin/sh -c 'export "$0" && exec "$@"' {variable} {command.Groups["program"].Value}""";
-            // Escape dollars, except after the prefix ":", with which systemd leaves them alone.
-            if (!prefix.Contains(':', StringComparison.Ordinal))
-                start = start.Replace("$", "$$", StringComparison.Ordinal);
-            return prefix + start;
-        }
-    }
-
-    /// <summary>
-    /// Matches a command up to the program's arguments. After the prefix <c>@</c>, it includes the second word, which
-    /// only names the process.
-    /// </summary>
-    [GeneratedRegex("""^(?:(?<prefix>[-:+!])|(?<renamed>@))*(?<program>"[^"]*"|[^\s\\]+)(?(renamed) +\S+)""")]
-    private static partial Regex StartCommand();
 }
 
 internal sealed class BindAddressModel(Agent agent) : ITemplateModel

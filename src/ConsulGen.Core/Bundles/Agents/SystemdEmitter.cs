@@ -21,10 +21,6 @@ internal sealed class SystemdEmitter : IAgentEmitter, ICachedEmitter
         Systemd.Override(unit, agent.Systemd);
         var assignments = agent.Variables.Select(variable => Systemd.Assignment(variable.Name, variable.Text));
         Systemd.Override(unit, MapValue.Nest(["Service", "Environment"], ListValue.From(assignments)));
-        // In some versions, a starting server asks its own API for its address before that API is up, and then skips
-        // entries of its Raft log. Point such a server to the socket unit that answers in time.
-        if (RaftReplay.IsProtected(agent))
-            BindAddressEmitter.PassSocketToAgent(unit, agent);
         var path = $"{agent.Install.UnitDir}/{agent.Install.Unit}.service";
         return [HostFile.CreateUnit(path, unit)];
     }
@@ -68,6 +64,21 @@ internal sealed class SystemdModel(Agent agent) : ITemplateModel
     public string ConfigDir => agent.Install.ConfigDir;
 
     public string ConfigFile => AgentConfigFile.PathOf(agent);
+
+    /// <summary>
+    /// The name of the socket unit that keeps a starting server from skipping entries of its Raft log. Null if the
+    /// agent has none, or if the inventory replaces <c>ExecStart</c>.
+    /// </summary>
+    public string? BindAddressUnit =>
+        RaftReplay.CanUseSocket(agent) && agent.Systemd.At("Service", "ExecStart") is null
+            ? agent.Install.Unit + RaftReplay.UnitSuffix
+            : null;
+
+    /// <summary>The assignment that points the agent to the socket of <c>bind_address_unit</c>.</summary>
+    public string BindAddressVariable => RaftReplay.GetVariable(agent);
+
+    /// <summary>Whether the agent may start commands, for script checks, watches or <c>consul exec</c>.</summary>
+    public bool RunsCommands => AgentScript.MayRunAny(agent);
 
     /// <inheritdoc cref="Bundles.ApiWait.CreateCommand"/>
     public string? ApiWait => Bundles.ApiWait.CreateCommand(agent);

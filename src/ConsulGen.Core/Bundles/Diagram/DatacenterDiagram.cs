@@ -60,7 +60,7 @@ internal sealed class DatacenterDiagram(MermaidFlowchart chart, Datacenter datac
     private void AddForwardedPorts(Role role, string backendsId)
     {
         var ports = datacenter
-            .LoadBalancers.SelectMany(balancer => balancer.Listeners)
+            .LoadBalancers.SelectMany(balancer => balancer.Routes)
             .Where(listener => listener.Role == role)
             .GroupBy(listener => listener.Name.Name)
             .SelectMany(port => PortLabels.Describe([.. port.SelectMany(listener => listener.Backends)], port.Key))

@@ -34,7 +34,7 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
     private static IEnumerable<(string Name, string Purpose)> ListFor(Host host, Topology topology)
     {
         var own = host is Agent agent
-            ? topology.Alike.Share(agent, a => ListFor(a).ToList())
+            ? topology.Alike.Share(agent, a => ListFor(a, topology).ToList())
             : [.. ListFor((LoadBalancer)host)];
         foreach (var program in own)
             yield return program;
@@ -53,12 +53,12 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
             yield return (file.File.Path, "A file from `files` in the inventory.");
     }
 
-    private static IEnumerable<(string Name, string Purpose)> ListFor(Agent agent)
+    private static IEnumerable<(string Name, string Purpose)> ListFor(Agent agent, Topology topology)
     {
         var unit = agent.Install.Unit;
         var user = agent.Install.User;
         yield return (unit, $"The Consul agent. It runs as the user `{user}`, which is created if it is missing.");
-        if (RaftReplay.IsProtected(agent))
+        if (RaftReplay.IsProtected(agent, topology.Templates))
             yield return (
                 unit + RaftReplay.UnitSuffix,
                 "Works around a bug in this version of Consul. A starting server asks its own API for its address "

@@ -75,6 +75,13 @@ public readonly struct AclSettings(Agent agent)
     /// <summary>Whether requests have a token even if none is set for their purpose.</summary>
     public bool HasDefaultToken => DefaultToken is not null;
 
+    /// <summary>Whether the default token is the one that ConsulGen adds for DNS before Consul 1.17.</summary>
+    public bool HasDerivedDefaultToken =>
+        DefaultToken is SecretValue
+        && agent.DeclaredConfig.At("acl", "tokens", "default") is null
+        && agent.Security.Acl is not null
+        && agent.DeclaredConfig["acl_token"] is null;
+
     /// <summary>Whether a server requires <c>list</c>, and not only <c>read</c>, to read a key prefix.</summary>
     public bool ChecksKeyLists =>
         (_acl.Flag("enable_key_list_policy") ?? agent.Config.Flag("acl_enable_key_list_policy")) is true;

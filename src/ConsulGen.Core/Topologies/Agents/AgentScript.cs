@@ -22,6 +22,25 @@ public sealed record AgentScript(string Path, ScriptUse Use, string Caller, Valu
             .Where(script => script.Path.StartsWith('/'));
     }
 
+    /// <summary>Whether the agent's settings let it start commands, also if it has none today.</summary>
+    public static bool MayRunAny(Agent agent) =>
+        agent.Config.Flag("enable_local_script_checks") is true || RunsBesidesChecks(agent);
+
+    /// <summary>Whether the agent has a command to run, or accepts one from outside the inventory.</summary>
+    public static bool RunsAny(Agent agent) =>
+        RunsBesidesChecks(agent)
+        || (agent.Config.Flag("enable_local_script_checks") is true && MayHaveScriptCheck(agent));
+
+    private static bool RunsBesidesChecks(Agent agent) =>
+        agent.Config.Flag("enable_script_checks") is true
+        || agent.Config.Flag("disable_remote_exec") is false
+        || agent.Watches.Any(watch => (watch.Args ?? watch.Definition["handler"]) is not null);
+
+    /// <summary>A custom file in the configuration directory can define one too.</summary>
+    private static bool MayHaveScriptCheck(Agent agent) =>
+        AgentDefinitions.FromAgent(agent).Checks.Any(check => check["args"] is not null)
+        || agent.CustomFiles.Any(file => StandardDirectories.IsBelow(file.Path, agent.Install.ConfigDir));
+
     private static IEnumerable<AgentScript> Read(string caller, Value? args)
     {
         if (args is null || args.Texts().ToList() is not [var program, .. var arguments])

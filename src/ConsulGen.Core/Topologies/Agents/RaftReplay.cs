@@ -1,4 +1,7 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
 
@@ -12,24 +15,43 @@ public static class RaftReplay
     /// <summary>The socket unit that protects a server has the name of the agent's unit with this suffix.</summary>
     public const string UnitSuffix = "-bind-address";
 
-    private static readonly string[] ScriptKeys = ["enable_script_checks", "enable_local_script_checks"];
-
     /// <summary>Whether the server's release has the bug.</summary>
     public static bool IsAffected(Agent agent) =>
         agent.IsServer && agent.Version.Has(Feature.VirtualIpsFollowBindAddress);
 
     /// <summary>
-    /// Whether the server gets a socket unit that answers its request for the bind address. The unit needs
-    /// <c>CONSUL_HTTP_ADDR</c>, which would mislead the programs that the agent starts. So a server with script checks
-    /// or watches gets no such unit.
+    /// Whether a socket unit can answer the server's request for the bind address. That needs <c>CONSUL_HTTP_ADDR</c>,
+    /// which would mislead the commands of script checks and watches.
     /// </summary>
-    public static bool IsProtected(Agent agent) =>
-        IsAffected(agent)
-        && agent is { IsManaged: true, Install.Systemd: true }
-        && agent.Config["watches"] is null
-        && !ScriptKeys.Any(key => agent.Config.Flag(key) is true);
+    public static bool CanUseSocket(Agent agent) =>
+        IsAffected(agent) && agent is { IsManaged: true, Install.Systemd: true } && !AgentScript.RunsAny(agent);
 
-    public static bool CanSkipEntries(Agent agent) => IsAffected(agent) && !IsProtected(agent);
+    /// <summary>Whether the server gets that socket unit.</summary>
+    public static bool IsProtected(Agent agent, TemplateSet templates) =>
+        CanUseSocket(agent) && FindCommandWithoutSocket(agent, templates) is null;
+
+    public static bool CanSkipEntries(Agent agent, TemplateSet templates) =>
+        IsAffected(agent) && !IsProtected(agent, templates);
+
+    /// <summary>The assignment with which a start command points the agent to the socket.</summary>
+    public static string GetVariable(Agent agent) =>
+        $"CONSUL_HTTP_ADDR=unix:///run/{agent.Install.Unit}{UnitSuffix}.sock";
+
+    /// <summary>
+    /// The position of the team's own <c>ExecStart</c> or unit template, if that doesn't set
+    /// <see cref="GetVariable"/>. ConsulGen never rewrites such a command.
+    /// </summary>
+    public static SourceSpan? FindCommandWithoutSocket(Agent agent, TemplateSet templates)
+    {
+        if (agent.Systemd.At("Service", "ExecStart") is { } command)
+            return command.Texts().Any(SetsVariable) ? null : command.Span;
+        if (templates.FindReplacement("consul.service") is not { } template)
+            return null;
+        var usesModel = template.Text.Contains("bind_address_variable", StringComparison.Ordinal);
+        return usesModel || SetsVariable(template.Text) ? null : new SourceSpan(template, 1, 1, 1);
+
+        bool SetsVariable(string text) => text.Contains(GetVariable(agent), StringComparison.Ordinal);
+    }
 
     /// <summary>Whether the agent binds to an IPv6 address, or to <c>::</c>.</summary>
     public static bool BindsToIPv6(Agent agent)

@@ -52,7 +52,7 @@ public sealed class Connections
     {
         return purpose switch
         {
-            ConnectionPurpose.Forwarding => datacenter.LoadBalancers.SelectMany(b => Through(b, b.Listeners)),
+            ConnectionPurpose.Forwarding => datacenter.LoadBalancers.SelectMany(b => Through(b, b.Routes)),
             ConnectionPurpose.LeaderCheck => datacenter.LoadBalancers.SelectMany(b =>
                 Through(b, b.Listeners.Where(l => ChecksLeader(b, l)))
             ),
@@ -304,7 +304,7 @@ public sealed class Connections
         {
             var byPort =
                 from balancer in datacenter.LoadBalancers
-                from listener in balancer.Listeners
+                from listener in balancer.Routes
                 group balancer by (listener.Name.Name, listener.Role == Role.Server);
             var id = "balancers_" + datacenter.Name;
             var title = "load balancers of " + datacenter.Name;

@@ -310,6 +310,7 @@ internal sealed class HostResolver
             Services = draft.Services,
             Apps = _apps.Read(draft.Level.Apps, draft.Placeholders),
             Security = draft.Security,
+            DeclinesAcls = draft.Level.Settings["acl"] is ScalarValue,
             IsManaged = draft.Level.IsManaged,
             Pool = draft.Pool,
             Firewall = Firewall(draft),

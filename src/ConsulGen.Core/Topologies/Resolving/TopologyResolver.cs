@@ -326,7 +326,9 @@ public sealed class TopologyResolver
             }
         }
 
-        return HostSettingsReader.ReadCommonSettings(balancer with { Listeners = listeners.ToImmutable() });
+        balancer = balancer with { Listeners = listeners.ToImmutable() };
+        balancer = balancer with { SiteRoute = SiteUpstream.ChooseRoute(balancer, agents) };
+        return HostSettingsReader.ReadCommonSettings(balancer);
 
         // By default, a load balancer uses the same port as its agents.
         int PortOf(PortName name, ImmutableArray<Agent> backends)

@@ -6,16 +6,13 @@ internal sealed class ApiWithoutAcl : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        var connections = Connections.ForTopology(topology);
         // Agents with `ui` are left out, because the rule ui-without-acl reports them.
+        var paths = topology.Effects.AccessPaths.Where(path =>
+            path is { Access.IsOpen: true, IsApi: true, Site: null, AdmitsStrangers: true, Agent.Security.Ui: null }
+        );
         var open =
-            from datacenter in topology.Datacenters
-            from agent in datacenter.Agents
-            where agent.Security.Ui is null
-            let access = AnonymousAccess.FromAgent(agent, datacenter)
-            let port = access.IsOpen ? FindPortWithoutCertificateCheck(agent) : null
-            where port is not null && IsOpenToAnyone(agent, port, datacenter)
-            group agent by (Span: Listening.SpanOf(agent, port).SpanOr(agent), Access: access);
+            from path in paths.DistinctBy(path => path.Agent.BundlePath)
+            group path.Agent by (Span: Listening.SpanOf(path.Agent, path.Port).SpanOr(path.Agent), path.Access);
         foreach (var agents in open)
         {
             var (span, access) = agents.Key;
@@ -27,28 +24,5 @@ internal sealed class ApiWithoutAcl : LintRule
                 $"{help} Or add a `firewall`, or listen only on 127.0.0.1."
             );
         }
-
-        bool IsOpenToAnyone(Agent agent, string port, Datacenter datacenter)
-        {
-            if (agent.Firewall is null)
-                return true;
-            var balancers = datacenter.LoadBalancers.Where(balancer => balancer.Listeners.Any(LeadsToAgent));
-            var openings = balancers.Append<Host>(agent).SelectMany(connections.OpenPortsOf);
-            return openings.Any(opening => opening.Name == port && opening.From.Any(callers => callers.IsAnyone));
-
-            bool LeadsToAgent(Listener listener) => listener.Name.Name == port && listener.Role == agent.Role;
-        }
-    }
-
-    /// <summary>A port of the API that other machines can use without a certificate, or null.</summary>
-    public static string? FindPortWithoutCertificateCheck(Agent agent)
-    {
-        if (IsOnNetwork("http"))
-            return "http";
-        return IsOnNetwork("https") && agent.Tls.VerifyIncoming(TlsSettings.Https) is null ? "https" : null;
-
-        // An unknown address counts as on the network, because a template usually selects a network interface.
-        bool IsOnNetwork(string name) =>
-            agent.Ports[name].IsOpen && (Listening.IsOpen(agent, name) || !Listening.IsKnown(agent, name));
     }
 }

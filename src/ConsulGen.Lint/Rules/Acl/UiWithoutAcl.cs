@@ -7,13 +7,13 @@ internal sealed class UiWithoutAcl : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
+        var paths = topology.Effects.AccessPaths.Where(path =>
+            path is { Access.IsOpen: true, IsApi: true, Site: null, Agent.Security.Ui: not null }
+            && path is { Audience: > Audience.Members, NeedsCredentials: false }
+        );
         var open =
-            from datacenter in topology.Datacenters
-            from agent in datacenter.Agents
-            where agent.Security.Ui is not null && ApiWithoutAcl.FindPortWithoutCertificateCheck(agent) is not null
-            let access = AnonymousAccess.FromAgent(agent, datacenter)
-            where access.IsOpen
-            group agent by (agent.Security.Ui!.Span, Access: access);
+            from path in paths.DistinctBy(path => path.Agent.BundlePath)
+            group path.Agent by (path.Agent.Security.Ui!.Span, path.Access);
         foreach (var agents in open)
             report(
                 agents.Key.Span,

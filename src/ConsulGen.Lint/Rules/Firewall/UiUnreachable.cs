@@ -34,7 +34,7 @@ internal sealed class UiUnreachable : LintRule
                 "Require certificates only for RPC, or install one in each browser."
             );
         var isBalanced = datacenter.LoadBalancers.Any(b =>
-            b.Listeners.Any(l => l.Name.Name == port && l.Role == agent.Role)
+            b.Routes.Any(l => l.Name.Name == port && l.Role == agent.Role)
         );
         if (agent.Firewall is { } firewall && !isBalanced && firewall.Allowed.All(a => a.Port != port))
             return ("the firewall blocks them", "Name their networks, such as `ui: { allow: [10.9.0.0/16] }`.");

@@ -16,7 +16,10 @@ internal sealed class BackendOnLoopback : LintRule
                 $"The load balancer {balancer.Name} can't reach the `{name}` port of "
                     + $"{HostList.Summarize([.. agents])}, because that port listens on "
                     + $"{Listening.Describe(agents.First(), name)}.",
-                Advise(agents.First(), listener)
+                ReferenceEquals(listener, balancer.SiteRoute)
+                    ? $"Set `ui: true` on the {listener.Role.Key}. This opens their API to the network, so protect it "
+                        + "with ACLs or a firewall."
+                    : Advise(agents.First(), listener)
             );
         }
     }

@@ -6,7 +6,7 @@ internal sealed class LoadBalancerWithoutListeners : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var balancer in topology.Managed.LoadBalancers.Where(b => b.Listeners.IsEmpty))
+        foreach (var balancer in topology.Managed.LoadBalancers.Where(b => b.Listeners.IsEmpty && b.Site is null))
             report(
                 balancer.Span,
                 $"{balancer.Name} forwards nothing, because it has no listeners.",

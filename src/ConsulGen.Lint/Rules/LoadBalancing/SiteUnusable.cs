@@ -29,8 +29,8 @@ internal sealed class SiteUnusable : LintRule
         if (SiteUpstream.Find(host) is not { } upstream)
             return host is LoadBalancer
                 ? (
-                    $"The site has no agent to forward to, because {host.Name} has no `https` or `http` listener.",
-                    "Add `listeners: { servers: [https] }`, or `[http]` without TLS. Set `ui: true` on the servers."
+                    $"The site has no agent to forward to, because no server in {host.Datacenter} has an HTTP API.",
+                    "Set `ui: true` on the servers, or on the clients that serve the site."
                 )
                 : ($"The site can't work, because {host.Name} has no HTTP API.", "Set `agent.ports.http: 8500`.");
         var agent = upstream.Agents[0];

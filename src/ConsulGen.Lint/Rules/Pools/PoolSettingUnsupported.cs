@@ -101,7 +101,7 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
                 $"A pool must have all servers of the inventory, but {agent.Name} in {datacenter.Name} doesn't.",
                 "Use an inventory with one datacenter and one pool of servers, or list all servers in `hosts`."
             );
-        foreach (var listener in datacenter.LoadBalancers.SelectMany(b => b.Listeners).Where(l => l.Role == agent.Role))
+        foreach (var listener in datacenter.LoadBalancers.SelectMany(b => b.Routes).Where(l => l.Role == agent.Role))
             report(
                 listener.Span,
                 $"A load balancer can't forward to the pool {agent.Name}, because it needs a list of addresses.",

@@ -3,20 +3,35 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
+/// <remarks>With <c>tls</c> and ACLs, it is on in each profile, because the author expects safe tokens.</remarks>
 internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
 {
+    private const string Accept = " To accept the risk, add `api-unencrypted: \"your reason\"` to `lint.ignore`.";
+
     public override void Check(Topology topology, Report report)
     {
-        var open = topology.Agents.Where(agent => Listening.IsOpen(agent, "http"));
+        var secured = topology.Effects.AccessPaths.Where(path => path.Agent is { Security.Tls: { }, Acl.IsOn: true });
+        var leaking = secured
+            .Where(path => path.Site is { } site ? !site.HasTls : path is { Port: "http", IsDirect: true })
+            .Where(path => !ContainerBridge.IsOnlyForContainers(path))
+            .Select(path => path.Span)
+            .ToHashSet();
+
+        var open = topology.Agents.Where(agent =>
+            Listening.IsOpen(agent, "http")
+            || (agent.Ports.Http.IsOpen && leaking.Contains(Listening.SpanOf(agent, "http")))
+        );
         foreach (var group in open.GroupBy(agent => Listening.SpanOf(agent, "http").SpanOr(agent)))
         {
             var first = group.First();
-            var binds = Listening.BindsOf(first, "http")?.Where(b => !Address.IsLoopback(b)) ?? [];
+            var binds = Listening.BindsOf(first, "http")?.Where(b => !Address.IsLoopback(b)) ?? ["the network"];
+            var isAlwaysOn = leaking.Contains(group.Key);
             report(
                 group.Key,
                 $"The HTTP API of {HostList.Summarize([.. group])} listens on {string.Join(" and ", binds)}, port "
                     + $"{first.Ports.Http}, without TLS. Attackers on the network can read tokens and data.",
-                "Set `tls: { https: true }`. Plain HTTP is then available only on the host itself."
+                Advise(first) + (isAlwaysOn ? Accept : ""),
+                isAlwaysOn: isAlwaysOn
             );
         }
 
@@ -27,6 +42,13 @@ internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
                     $"The site serves the API on port {site.Port}, without TLS. Attackers on the network can read "
                         + $"passwords, tokens and data.",
                     "Set `site.ssl_certificate` and `site.ssl_certificate_key`."
+                        + (leaking.Contains(site.Span) ? Accept : ""),
+                    isAlwaysOn: leaking.Contains(site.Span)
                 );
     }
+
+    private static string Advise(Agent agent) =>
+        agent.Security.Tls is not null && agent.Config.At("addresses", "http") is not null
+            ? "Move the callers to HTTPS with `tls: { https: true }`, and rename `addresses.http` to `addresses.https`."
+            : "Set `tls: { https: true }`. Plain HTTP is then available only on the host itself.";
 }

@@ -4,13 +4,18 @@ namespace ConsulGen.Lint;
 
 /// <remarks>Consul's security model: "even with ACLs configured, script checks present a remote code execution threat".
 /// </remarks>
-internal sealed class ScriptChecksOverApi() : DatacenterRule(isForProduction: true)
+internal sealed class ScriptChecksOverApi() : LintRule(isForProduction: true)
 {
-    protected override void Check(Datacenter datacenter, Report report)
+    public override void Check(Topology topology, Report report)
     {
-        var agents = datacenter.Agents.Where(a => a.Config.Flag("enable_script_checks") is true);
         // The rule remote-script-checks reports the agents on which anyone in the network can register a check.
-        foreach (var agent in agents.Where(a => RemoteScriptChecks.FindOpenWay(a, datacenter) is null))
+        var open = RemoteScriptChecks.FindOpenPaths(topology).Select(path => path.Agent.BundlePath).ToHashSet();
+        var agents =
+            from datacenter in topology.Datacenters
+            from agent in datacenter.Agents
+            where agent.Config.Flag("enable_script_checks") is true && !open.Contains(agent.BundlePath)
+            select (agent, datacenter);
+        foreach (var (agent, datacenter) in agents)
             report(
                 agent.SpanOf(agent.Config["enable_script_checks"]),
                 $"Each {(AnonymousAccess.FromAgent(agent, datacenter).ControlsAgent ? "local user" : "token")} that "

@@ -1,53 +1,51 @@
 using ConsulGen.Core.Consul;
-using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
 /// <remarks>Without a token, requests can do everything that no rule forbids. Tested with 1.10.11 and 1.18.2.</remarks>
-internal sealed class RemoteScriptChecks : DatacenterRule
+internal sealed class RemoteScriptChecks : LintRule
 {
+    private const string Key = "enable_script_checks";
     private const string Local = "enable_local_script_checks";
 
-    /// <summary>
-    /// Names the way by which anyone on the network can register a check, such as "the agent's HTTP port". Null if
-    /// there is none.
-    /// </summary>
-    public static string? FindOpenWay(Agent agent, Datacenter datacenter)
+    /// <summary>For each agent that has one, a path by which a caller without a token can register a script.</summary>
+    public static IEnumerable<AccessPath> FindOpenPaths(Topology topology) =>
+        topology
+            .Effects.AccessPaths.Where(path => path.IsApi && path.Agent.Config.Flag(Key) is true)
+            .Where(path => path.Audience > Audience.Members && WriteAllowList.LetsWrite(path))
+            .Where(path => path.Access.ControlsAgent || LetsAnonymousRegister(path.Agent, topology))
+            .DistinctBy(path => path.Agent.BundlePath);
+
+    public override void Check(Topology topology, Report report)
     {
-        if (!AnonymousAccess.FromAgent(agent, datacenter).ControlsAgent)
-            return null;
-        var port = ((string[])["http", "https"]).FirstOrDefault(name => Listening.IsOpen(agent, name));
-        if (port is not null && !WriteAllowList.IsSet(agent))
-            return $"the agent's {port.ToUpperInvariant()} port";
-        var proxies = datacenter.LoadBalancers.Prepend<Host>(agent);
-        return proxies.Any(proxy => SiteUpstream.Leads(proxy, agent) && WriteAllowList.LetsSiteWrite(agent, proxy))
-            ? "the site"
-            : null;
+        foreach (var path in FindOpenPaths(topology))
+        {
+            var agent = path.Agent;
+            var way = path.Site is null ? $"the agent's {path.Port.ToUpperInvariant()} port" : "the site";
+            report(
+                agent.SpanOf(agent.Config[Key]),
+                $"Anyone who can reach {way} can run commands on the host, because `{Key}` is on and "
+                    + $"{DescribeCause(path, topology)}.",
+                AgentKeys.Instance.Find(Local) is { } local && local.IsKnownTo(agent.Version)
+                    ? $"Replace `{Key}` with `{Local}: true`. The agent then runs only commands from its own "
+                        + $"configuration files."
+                    : "Set `client_addr: 127.0.0.1`, or turn on ACLs with `default_policy: deny`."
+            );
+        }
     }
 
-    protected override void Check(Datacenter datacenter, Report report)
-    {
-        foreach (var agent in datacenter.Agents)
-            Check(agent, datacenter, report);
-    }
+    private static bool LetsAnonymousRegister(Agent agent, Topology topology) =>
+        topology.AclDefinitions.Anonymous is not null
+        && topology.Effects.Rights.FindDefault(agent) is { } anonymous
+        && anonymous.Rights.Grants.Any(grant => grant is { Kind: "service" or "node", Access: "write" });
 
-    private static void Check(Agent agent, Datacenter datacenter, Report report)
+    private static string DescribeCause(AccessPath path, Topology topology)
     {
-        if (agent.Config["enable_script_checks"] is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } setting)
-            return;
-        if (FindOpenWay(agent, datacenter) is not { } way)
-            return;
-        var hasAcls = agent.Acl.IsOn && !AnonymousAccess.ServersLackAcls(datacenter);
-        report(
-            setting.Span.SpanOr(agent),
-            $"Anyone who can reach {way} can run commands on the host, "
-                + $"because `enable_script_checks` is on and "
-                + $"{(hasAcls ? "the agent's ACLs allow by default" : "the agent checks no ACLs")}.",
-            AgentKeys.Instance.Find(Local) is { } local && local.IsKnownTo(agent.Version)
-                ? $"Replace `enable_script_checks` with `{Local}: true`. The agent then runs only commands from "
-                    + $"its own configuration files."
-                : "Set `client_addr: 127.0.0.1`, or turn on ACLs with `default_policy: deny`."
-        );
+        if (!path.Access.ControlsAgent)
+            return "the anonymous token may register checks";
+        var datacenter = topology.Datacenters.First(d => d.Name == path.Agent.Datacenter);
+        var hasAcls = path.Agent.Acl.IsOn && !AnonymousAccess.ServersLackAcls(datacenter);
+        return hasAcls ? "the agent's ACLs allow by default" : "the agent checks no ACLs";
     }
 }

@@ -40,7 +40,8 @@ internal sealed class AclLoosened : DatacenterRisk
                 + $"reach the API will have full access.{cause}",
             wasImplied
                 ? "Set `acl.enabled: true` next to `primary_datacenter`."
-                : "Keep `acl.enabled: true`. To turn ACLs off, first deploy `default_policy: allow`.",
+                : "Keep `acl.enabled: true`. To turn ACLs off, first deploy `default_policy: allow`, "
+                    + "and accept the risk `protection-removed`.",
             disabling.Select(a => a.Name)
         );
     }

@@ -8,7 +8,7 @@ namespace ConsulGen.Plan;
 /// <remarks>Source: Consul's documentation "Security model".</remarks>
 internal sealed class ProtectionRemoved : RiskRule
 {
-    private const string Help = "Keep the old setting. If you don't need this protection, accept the risk in `risks`.";
+    private const string Help = "Keep the old setting. If you don't need this protection, accept this risk in `risks`.";
 
     /// <param name="Keys">The keys at which to report it.</param>
     /// <param name="IsLost">Gets the old and the new agent.</param>
@@ -17,6 +17,9 @@ internal sealed class ProtectionRemoved : RiskRule
     {
         /// <summary>Replaces the consequence if only clients lose it, because the servers protect the data.</summary>
         public string? ForClients { get; init; }
+
+        /// <summary>The severity if a server loses it.</summary>
+        public Severity ForServers { get; init; } = Severity.Warning;
     }
 
     private static readonly ImmutableArray<Protection> Protections =
@@ -29,6 +32,7 @@ internal sealed class ProtectionRemoved : RiskRule
         )
         {
             ForClients = "allow requests to the agent's own endpoints without a token, such as to remove a service.",
+            ForServers = Severity.Error,
         },
         new(
             ["acl.down_policy", "acl_down_policy"],
@@ -189,12 +193,11 @@ internal sealed class ProtectionRemoved : RiskRule
                     ? protection.IsLost(predecessor, agent.Agent)
                     : IsMissing(protection, agent.Agent, datacenter.Old!, change.Pairs.Hosts)
             );
-            var consequence = agents.Exists(agent => agent.Agent.IsServer)
-                ? protection.Consequence
-                : protection.ForClients ?? protection.Consequence;
+            var hasServers = agents.Exists(agent => agent.Agent.IsServer);
+            var consequence = hasServers ? protection.Consequence : protection.ForClients ?? protection.Consequence;
             if (agents.Count > 0)
                 report(
-                    Severity.Warning,
+                    hasServers ? protection.ForServers : Severity.Warning,
                     agents[0].SpanOf(protection.Keys),
                     $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will {consequence}",
                     Help,

@@ -39,9 +39,10 @@ config_entries:
   - { kind: terminating-gateway, name: exit, services: [{ name: mainframe }, { name: "*" }] }
 lint:
   ignore:
+    api-unencrypted: a test
+    restriction-bypassed: a test
     api-without-acl: shows a policy that allows
     ui-without-acl: the same
-    remote-script-checks: the same
     even-server-count: shows the alerts for two servers
     gossip-behind-proxy: for old agents
     wan-address-unreachable: shows each source of a WAN address

@@ -6,10 +6,10 @@ datacenters:
   dc1:
     servers:
       hosts:
-        # The socket for the bind address keeps the prefixes of ExecStart. After ":", systemd leaves dollars alone.
+        # The socket for the bind address answers with the family of the address.
         six:
           address: "fd00::1"
-          systemd: { Service: { ExecStart: ":@/usr/local/bin/consul raft agent -config-dir=/etc/consul.d", SyslogIdentifier: raft } }
+          systemd: { Service: { SyslogIdentifier: raft } }
     clients:
       consul: { sandbox: false }
       hosts:

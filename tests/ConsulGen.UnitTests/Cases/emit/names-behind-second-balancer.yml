@@ -22,3 +22,4 @@ datacenters:
       listeners: { servers: [http] }
       hosts: { lb2: { address: 10.0.0.9 } }
 systemd: { Service: { TimeoutStartSec: 20s, TimeoutSec: 50s } }
+lint: { ignore: { api-unencrypted: a test } }

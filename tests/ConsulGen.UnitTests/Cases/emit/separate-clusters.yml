@@ -21,6 +21,8 @@ acl: true
 agent: { client_addr: 0.0.0.0 }
 lint:
   ignore:
+    api-unencrypted: a test
+    default-token-exposed: a test
     single-server: a short snapshot
     known-bad-release: old releases are a variant
     scrape-unreachable-agent: another topic

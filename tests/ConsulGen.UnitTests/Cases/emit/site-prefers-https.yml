@@ -4,7 +4,7 @@ consul: { version: 1.21.4 }
 tls: { https: true }
 acl: true
 ui: true
-lint: { ignore: { single-server: a small example } }
+lint: { ignore: { api-unencrypted: a test, single-server: a small example } }
 agent: { addresses: { http: 0.0.0.0 }, ports: { http: 8500 }, limits: { http_max_conns_per_client: 1000 } }
 datacenters:
   dc1:

@@ -3,7 +3,7 @@
 consul: { version: 1.21.4 }
 tls: true
 acl: true
-lint: { ignore: { single-server: a small example } }
+lint: { ignore: { api-unencrypted: a test, single-server: a small example } }
 ui: true
 agent: { primary_datacenter: east, limits: { http_max_conns_per_client: 1000 } }
 datacenters:

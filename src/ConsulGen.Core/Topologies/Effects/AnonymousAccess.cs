@@ -1,8 +1,7 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Lint;
+namespace ConsulGen.Core.Topologies;
 
 /// <summary>
 /// What the default policies leave open to a request without a token at one agent's API. The agent's own settings
@@ -12,7 +11,7 @@ namespace ConsulGen.Lint;
 /// <param name="ControlsAgent">Whether it may call <c>/v1/agent</c>, such as to register a check.</param>
 /// <param name="ChangesData">Whether it may read and write what servers store, such as keys and the catalog.</param>
 /// <remarks>Run with 1.22.7, for each combination of settings. See ResolveToken in agent/consul/acl.go.</remarks>
-internal readonly record struct AnonymousAccess(bool ControlsAgent, bool ChangesData)
+public readonly record struct AnonymousAccess(bool ControlsAgent, bool ChangesData)
 {
     public bool IsOpen => ControlsAgent || ChangesData;
 

@@ -1,0 +1,54 @@
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>Who can connect through an <see cref="AccessPath"/>, from the fewest callers to the most.</summary>
+public enum Audience
+{
+    /// <summary>The inventory's own agents and load balancers, and Prometheus.</summary>
+    Members,
+
+    /// <summary>The callers that an <c>allow</c> lists.</summary>
+    Listed,
+
+    /// <summary>Each machine in the datacenter's <c>networks</c>.</summary>
+    Networks,
+
+    Anyone,
+}
+
+/// <summary>A way from other machines to the HTTP API or the RPC port of an agent.</summary>
+/// <param name="Port">The agent's port: <c>http</c>, <c>https</c> or <c>server</c>.</param>
+/// <param name="Access">What a caller can do without a token.</param>
+/// <param name="Span">The setting that opens it. None if it is open by default.</param>
+public sealed record AccessPath(Agent Agent, string Port, Audience Audience, AnonymousAccess Access, SourceSpan Span)
+{
+    /// <summary>The host that callers connect to: the agent itself, or a load balancer.</summary>
+    public Host Entrance { get; init; } = Agent;
+
+    /// <summary>The load balancer's port that forwards the connections. Null for other paths.</summary>
+    public Listener? Listener { get; init; }
+
+    /// <summary>The site that forwards the requests. Null for other paths.</summary>
+    public Site? Site { get; init; }
+
+    public bool IsApi => Port != "server";
+
+    /// <summary>Whether callers connect to the agent's own port.</summary>
+    public bool IsDirect => Listener is null && Site is null;
+
+    /// <summary>Whether a caller needs a password or a client certificate.</summary>
+    public bool NeedsCredentials =>
+        Site is { } site
+            ? site.PasswordFile is not null
+            : Port != "http" && Agent.Tls.VerifyIncoming(IsApi ? TlsSettings.Https : TlsSettings.Rpc) is not null;
+
+    /// <summary>Whether it lets in callers that the inventory doesn't name, and that prove nothing.</summary>
+    public bool AdmitsStrangers => Audience >= Audience.Networks && !NeedsCredentials;
+
+    /// <summary>For a message, such as "port 8300 of server1" or "the site on lb1".</summary>
+    public string Describe() =>
+        Site is null
+            ? FormattableString.Invariant($"port {Listener?.Port ?? Agent.Ports[Port].Number} of {Entrance.Name}")
+            : $"the site on {Entrance.Name}";
+}
