@@ -11,7 +11,7 @@ from unittest import mock
 from consulgen_deploy.commands.status.catalog_status import keep_lasting
 from consulgen_deploy.consul.raft import Peer
 from consulgen_deploy.model.errors import DeployError
-from consulgen_deploy.model.identities import is_same_host
+from consulgen_deploy.model.identities import convert_identity, is_same_host
 from consulgen_deploy.phases.health import quorum
 from pool_script import consul_pool
 
@@ -157,7 +157,7 @@ class Recheck(unittest.TestCase):
 
 class SameHost(unittest.TestCase):
     def compare(self, ask: Callable[[str, str], bool]) -> None:
-        for one, other, answer in read_table("same-host"):
+        for one, other, answer in read_table("same-host") + [row[1:] for row in read_table("stored-identities")]:
             with self.subTest(one=one, other=other):
                 self.assertEqual([ask(one, other), ask(other, one)], [answer == "same"] * 2)
 
@@ -167,3 +167,17 @@ class SameHost(unittest.TestCase):
     def test_install_sh(self) -> None:
         script = "source ./record.sh; if is_same_host '{}' '{}'; then echo same; fi"
         self.compare(lambda one, other: run_bash(script.format(one, other)) == "same\n")
+
+
+class StoredIdentities(unittest.TestCase):
+    def compare(self, convert: Callable[[str], str]) -> None:
+        for stored, converted, *_ in read_table("stored-identities"):
+            with self.subTest(stored):
+                self.assertEqual([convert(stored), convert(converted)], [converted] * 2)
+
+    def test_the_engine(self) -> None:
+        self.compare(convert_identity)
+
+    def test_install_sh(self) -> None:
+        script = "source ./record.sh; convert_identity '{}' result; printf %s \"$result\""
+        self.compare(lambda stored: run_bash(script.format(stored)))

@@ -104,7 +104,9 @@ refuse_keepalived_conflict() {
         # The address starts a line, or follows "virtual_ipaddress {".
         address_line="^([^#!]*virtual_ipaddress[^#!]*\\{)?[[:space:]]*${address//./\\.}([/}[:space:]]|\$)"
         while IFS= read -r file; do
-            if grep -qE "^[^#!]*virtual_router_id[[:space:]]+$id([^0-9]|\$)" "$file"; then
+            if is_installed_file "$file"; then
+                continue # This change removes it, and stops the keepalived that has read it.
+            elif grep -qE "^[^#!]*virtual_router_id[[:space:]]+$id([^0-9]|\$)" "$file"; then
                 fail "$file has virtual_router_id $id, which follows from the vip $address. Nothing was changed.
 Change that ID, or choose a vip that ends with another number."
             elif grep -qE "$address_line" "$file"; then

@@ -24,6 +24,20 @@ read_record() {
     if is_older_version "$RECORD_FORMAT" "${installed[format]:-$RECORD_FORMAT}"; then
         fail "$old_record_file has the format of a newer ConsulGen. Nothing was changed. Update ConsulGen."
     fi
+    if [[ ${installed[identity]-} ]]; then convert_identity "${installed[identity]}" 'installed[identity]'; fi
+}
+
+# Usage: convert_identity IDENTITY VARIABLE
+# Records of formats 1 and 2 can describe a server as "server NODE ADDRESS GOSSIP_PORT [IP:RAFT_PORT]". This sets the
+# variable to the form of HostIdentity.cs, with ? for what the record doesn't say. identities.py does the same.
+convert_identity() {
+    local identity=$1 variable=$2 address advertised
+    if [[ $identity =~ ^(server\ .+)\ ([^\ ]+)\ ([0-9]+)(\ ([0-9.]+|\[.+\]):([0-9]+))?$ ]]; then
+        address=${BASH_REMATCH[2]} advertised=${BASH_REMATCH[5]//[][]/}
+        if [[ $advertised != "$address" ]]; then address+="=${advertised:-?}"; fi
+        identity="${BASH_REMATCH[1]} ${BASH_REMATCH[3]} ${BASH_REMATCH[6]:-?} $address"
+    fi
+    printf -v "$variable" %s "$identity"
 }
 
 refuse_secrets_of_other_host() {
@@ -61,7 +75,12 @@ is_other_host_installed() {
 
 # Succeeds if two identities describe one host, although they can spell its address differently: see HostIdentity.cs.
 is_same_host() { # IDENTITY IDENTITY
-    [[ ${1% *} == "${2% *}" ]] || return 1
+    local start=${1% *} other_start=${2% *}
+    # An unknown Raft port matches each port.
+    if [[ $start == 'server '*' ?' || $other_start == 'server '*' ?' ]]; then
+        start=${start% *} other_start=${other_start% *}
+    fi
+    [[ $start == "$other_start" ]] || return 1
     local word=${1##* } other_word=${2##* }
     local address=${word%=*} other_address=${other_word%=*}
     local advertised=${word#*=} other_advertised=${other_word#*=}
@@ -96,6 +115,10 @@ read_old_service_from_record() {
     old_data_dir=${installed[data_dir]-$data_dir}
     old_service=${installed[unit]-$unit}
     if [[ $role == load_balancer ]]; then get_proxy_service "$old_service_manager" old_service; fi
+    # A record without our own unit for HAProxy means that the package's unit runs our configuration.
+    if [[ ${installed[service_manager]-} == haproxy && ${installed[file]-} != */"$old_service.service"* ]]; then
+        old_service=haproxy
+    fi
 }
 
 # Makes the rest of the run act on the recorded service, because the inventory may have changed or dropped this host.

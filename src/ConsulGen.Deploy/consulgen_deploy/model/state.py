@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 
 from .contract import Host, NamedHost
 from .errors import DeployError
-from .identities import is_same_host
+from .identities import convert_identity, is_same_host
 
 # A copy of the state: "serial", "run" and "data" for each datacenter.
 Parts = dict[str, dict[str, Any]]
@@ -72,6 +72,11 @@ class HostRecord(NamedHost):
     def id(self) -> str:
         """The host's key and identity. An old and a new agent with one name have different records."""
         return identify(self)
+
+    def is_occupant(self, occupant: str) -> bool:
+        """Whether install.sh reports this host, whose own record can spell its identity differently."""
+        key, _, identity = occupant.partition(" ")
+        return key == self.key and is_same_host(identity, self.identity)
 
 
 def identify(host: NamedHost) -> str:
@@ -253,6 +258,8 @@ class DatacenterState:
             state.history = [RunRecord(**item) for item in data["history"]]
         except (KeyError, TypeError):
             raise other_format from None
+        for record in [*state.hosts.values(), *state.lost.values()]:
+            state.move_host(record.id, replace(record, identity=convert_identity(record.identity)))
         return state
 
     def respell_addresses(self, hosts: Mapping[str, Host]) -> None:
@@ -261,14 +268,20 @@ class DatacenterState:
             host = hosts.get(record.key)
             if host is None or identify(host) in self.hosts or not is_same_host(record.identity, host.identity):
                 continue
-            new_id = identify(host)
-            self.hosts[new_id] = replace(self.hosts.pop(record.id), identity=host.identity, address=host.address)
-            if record.id in self.lost:
-                self.lost[new_id] = replace(self.lost.pop(record.id), identity=host.identity)
-            if record.id in self.attempts:
-                self.attempts[new_id] = self.attempts.pop(record.id)
-            if record.id in self.restarts:
-                self.restarts[new_id] = self.restarts.pop(record.id)
+            self.move_host(record.id, replace(record, identity=host.identity, address=host.address))
+
+    def move_host(self, old_id: str, record: HostRecord) -> None:
+        """Moves all that is known under the old ID to that of the record."""
+        if record.id == old_id:
+            return
+        if old_id in self.hosts:
+            self.hosts[record.id] = replace(self.hosts.pop(old_id), identity=record.identity, address=record.address)
+        if old_id in self.lost:
+            self.lost[record.id] = replace(self.lost.pop(old_id), identity=record.identity)
+        if old_id in self.attempts:
+            self.attempts[record.id] = self.attempts.pop(old_id)
+        if old_id in self.restarts:
+            self.restarts[record.id] = self.restarts.pop(old_id)
 
     def list_object_records(self, key: str) -> list[ObjectRecord]:
         """Returns the object's record, and then those of the earlier objects with its name."""

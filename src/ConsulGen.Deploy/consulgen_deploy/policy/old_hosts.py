@@ -59,7 +59,7 @@ def list_replaced_hosts(facts: Facts, host: Host) -> list[HostRecord]:
 
 def is_in_the_way(old: HostRecord, host: Host, report: Report | None) -> bool:
     """Whether the old host has the new host's name, service unit, node name, Raft address or ports."""
-    if old.key == host.key or (report and report.occupant == old.id):
+    if old.key == host.key or (report and old.is_occupant(report.occupant)):
         return True
     if old.datacenter != host.datacenter:
         return False
@@ -94,5 +94,5 @@ def list_machine_names(facts: Facts, record: HostRecord) -> list[str]:
     if not successors:
         return list(dict.fromkeys([record.machine, record.address]))
     reports = [facts.observed.reports[host.key] for host in successors if host.key in facts.observed.reports]
-    is_same_machine = has_same_address or any(report.occupant == record.id for report in reports)
+    is_same_machine = has_same_address or any(record.is_occupant(report.occupant) for report in reports)
     return [record.machine] if is_same_machine else [record.address]

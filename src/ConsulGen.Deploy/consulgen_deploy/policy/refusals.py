@@ -139,7 +139,7 @@ def find_wrong_agents(facts: Facts, datacenter: str) -> Iterator[str]:
 
 def find_foreign_agent(facts: Facts, host: Host, report: Report) -> Iterator[str]:
     """Yields a refusal if the host's machine has an agent that belongs to another host or another cluster."""
-    if report.occupant and not any(record.id == report.occupant for record in facts.old_hosts):
+    if report.occupant and not any(record.is_occupant(report.occupant) for record in facts.old_hosts):
         yield (
             f"{host.name}: its service unit already belongs to the agent {report.occupant.partition(' ')[0]}, which "
             "isn't in the deployment state. Remove that agent on the machine with `install.sh remove --force`."
