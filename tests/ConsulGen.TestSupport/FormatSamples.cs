@@ -9,4 +9,8 @@ internal static class FormatSamples
             .. from format in Enumerable.Range(1, currentFormat)
             select File.ReadAllText(Repository.PathOf($"tests/formats/{name}-{format}.{extension}")),
         ];
+
+    /// <summary>The paths of the samples with this name that the programs of released commits have written.</summary>
+    public static List<string> ListReleased(string file) =>
+        [.. Directory.GetFiles(Repository.PathOf("tests/formats"), file, SearchOption.AllDirectories).Order()];
 }

@@ -75,9 +75,9 @@ internal static class LintCommand
         }
         if (!options.WriteBaseline)
             return ReportNewFindings(compilations, options, options.Baseline, format, context);
-        var all = compilations.SelectMany(c => c.Findings).ToList();
-        new Baseline(options.Baseline, all).Write();
-        context.Note($"Wrote {Quantity.Format(all.Count, "finding")} to {options.Baseline}.");
+        Baseline.Write(options.Baseline, compilations);
+        var count = compilations.Sum(c => c.Findings.Length);
+        context.Note($"Wrote {Quantity.Format(count, "finding")} to {options.Baseline}.");
         return ExitCode.Ok;
     }
 

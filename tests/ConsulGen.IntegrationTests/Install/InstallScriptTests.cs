@@ -38,7 +38,8 @@ public sealed class InstallScriptTests : IDisposable
 
         // Only the record says that this file is ConsulGen's.
         var obsolete = _host.Root + "/etc/consul.d/service-old.hcl";
-        foreach (var sample in samples)
+        var addressFirst = samples[^1].Replace("8301 8300 10.0.0.1", "10.0.0.1 8301 10.0.0.1:8300");
+        foreach (var sample in samples.Append(addressFirst))
         {
             File.WriteAllText(path, sample);
             File.WriteAllText(obsolete, "");

@@ -41,6 +41,39 @@ public sealed class BaselineTests : IDisposable
     }
 
     [Fact]
+    public void identifies_a_finding_by_its_file_rule_and_key()
+    {
+        const string clients =
+            "consul: { version: 2.1.0 }\nacl: true\ndatacenters:\n  dc1:\n"
+            + "    servers: { hosts: { 's[1:3]': { address: '10.0.0.[1:3]' } } }\n    clients:\n      hosts:\n"
+            + "        'a[1:2]': { address: '10.0.1.[1:2]', agent: { bind_adr: x } }\n"
+            + "        b: { address: 10.0.2.1, agent: {} }\n";
+        _scratch.Write("x.yml", clients);
+        Tool.Run(Lint("--write-baseline"));
+        var keys = JsonNode.Parse(File.ReadAllText(_scratch["base.json"]))!["findings"]!.AsObject();
+        Assert.Contains("x.yml: unknown-agent-key: datacenters.dc1.clients.hosts.a[*].agent.bind_adr", keys);
+
+        _scratch.Write("x.yml", clients.Replace("1:2", "1:5", StringComparison.Ordinal));
+        Assert.Equal(0, Tool.Run(Lint()).ExitCode);
+
+        var moved = clients.Replace("{ bind_adr: x }", "{ }", StringComparison.Ordinal);
+        _scratch.Write("x.yml", moved.Replace("{}", "{ bind_adr: x }", StringComparison.Ordinal));
+        Assert.Contains("unknown-agent-key", Tool.Run(Lint()).Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("even-server-count: With its 2 servers, dc1 survives no failure.", 0)]
+    [InlineData("even-server-count: The number of servers is even.", 0)]
+    [InlineData("even-server-count: With its 2 servers, dc2 survives no failure.", 1)]
+    [InlineData("single-server: With its 2 servers, dc1 survives no failure.", 1)]
+    public void an_entry_with_another_wording_hides_only_a_finding_about_the_same_thing(string entry, int exitCode)
+    {
+        _scratch.Write("x.yml", Old);
+        _scratch.Write("base.json", $$"""{ "format": 2, "findings": { "x.yml: {{entry}}": 1 } }""");
+        Assert.Equal(exitCode, Tool.Run(Lint()).ExitCode);
+    }
+
+    [Fact]
     public void reports_fixed_findings()
     {
         _scratch.Write("x.yml", Old);
@@ -76,7 +109,7 @@ public sealed class BaselineTests : IDisposable
         _scratch.Write("old/inv/b.yml", "port_sets: { s: {} }\nport_set: s\n");
         Assert.Equal(0, Lint(_scratch["old"], "--write-baseline").ExitCode);
         Assert.DoesNotContain(_scratch.Path, File.ReadAllText(_scratch["old/base.json"]), StringComparison.Ordinal);
-        Assert.Contains("(at a.yml:*)", File.ReadAllText(_scratch["old/base.json"]), StringComparison.Ordinal);
+        Assert.Contains("\"inv/b.yml: ", File.ReadAllText(_scratch["old/base.json"]), StringComparison.Ordinal);
         Directory.Move(_scratch["old"], _scratch["new"]);
         Assert.Equal(
             (0, "", Success),
@@ -124,7 +157,7 @@ public sealed class BaselineTests : IDisposable
     [Theory]
     [InlineData("{")]
     [InlineData("[]")]
-    [InlineData("{\"format\": 3, \"findings\": {}}")]
+    [InlineData("{\"format\": 4, \"findings\": {}}")]
     [InlineData("{\"format\": 2, \"findings\": {\"a\": \"b\"}}")]
     [InlineData("{\"format\": 2, \"findings\": {\"a\": -1}}")]
     [InlineData("{\"format\": 2, \"findings\": {\"a\": 99999999999}}")]

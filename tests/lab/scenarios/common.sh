@@ -128,3 +128,7 @@ servers_agree() { # SERVICE
     echo "$found"
     [[ $found != *$'\n'* ]]
 }
+
+save_audit() { # FILE. The audit may have findings.
+    consulgen exec "$INVENTORY" --secrets "$HOME/secrets" -- consulgen audit --save "$1" &>"$output" || [[ -s $1 ]]
+}
