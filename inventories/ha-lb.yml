@@ -31,7 +31,7 @@ services:
     tags: [node-exporter]
     meta: { app: elasticsearch, team: bigdata, project: log-analyze }
     enable_tag_override: false
-    checks: [{ http: "http://${address}:9100/metrics", interval: 10s }]
+    checks: [{ http: "http://${address}:${port}/metrics", interval: 10s }]
     weights: { passing: 10, warning: 1 }
 
 acl: false # a trusted network

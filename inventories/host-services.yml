@@ -35,7 +35,7 @@ datacenters:
       agent:
         limits: { http_max_conns_per_client: 1000 }
       hosts:
-        web1: { address: 10.20.1.1, services: { web: { port: 80, checks: [{ tcp: "${address}:80", interval: 10s }] } } }
+        web1: { address: 10.20.1.1, services: { web: { port: 80, checks: [{ tcp: "${address}:${port}", interval: 10s }] } } }
     load_balancers:
       vip: 10.20.2.100
       listeners: { clients: [http, dns] }
@@ -50,7 +50,7 @@ datacenters:
         address: 10.20.3.1
         registered_by: web1
         services:
-          nfs: { port: 2049, checks: [{ tcp: "${address}:2049", interval: 10s }] }
+          nfs: { port: 2049, checks: [{ tcp: "${address}:${port}", interval: 10s }] }
 
 prometheus:
   address: 10.20.9.1

@@ -36,7 +36,7 @@ datacenters:
           services:
             web:
               port: 8080
-              checks: [{ http: "http://${address}:8080/health", interval: 10s }]
+              checks: [{ http: "http://${address}:${port}/health", interval: 10s }]
           hosts:
             "web[1:2]": { address: "10.1.1.[21:22]", zone: a }
         batch:                        # one machine with two agents
@@ -61,12 +61,12 @@ datacenters:
       hosts:
         db1:
           address: 10.2.1.21
-          services: { postgres: { port: 5432, checks: [{ tcp: "${address}:5432", interval: 10s }] } }
+          services: { postgres: { port: 5432, checks: [{ tcp: "${address}:${port}", interval: 10s }] } }
     external_services:                # a machine without an agent. db1 registers and checks its services.
       nas1:
         address: 10.2.9.1
         registered_by: db1
-        services: { nfs: { port: 2049, checks: [{ tcp: "${address}:2049", interval: 10s }] } }
+        services: { nfs: { port: 2049, checks: [{ tcp: "${address}:${port}", interval: 10s }] } }
 
   dc3:
     servers:

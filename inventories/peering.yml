@@ -22,7 +22,7 @@ prepared_queries:
 traits:
   web:
     services:
-      web: { port: 8080, checks: [{ http: "http://${address}:8080/health", interval: 10s }] }
+      web: { port: 8080, checks: [{ http: "http://${address}:${port}/health", interval: 10s }] }
 
 datacenters:
   east:

@@ -22,7 +22,7 @@ services:                             # for every agent
   node-exporter:
     port: 9100
     tags: [metrics]
-    checks: [{ http: "http://${address}:9100/metrics", interval: 10s }]
+    checks: [{ http: "http://${address}:${port}/metrics", interval: 10s }]
 
 datacenters:
   dc1:
@@ -37,7 +37,7 @@ datacenters:
       services:
         web:
           port: 8080
-          checks: [{ http: "http://${address}:8080/health", interval: 10s }]
+          checks: [{ http: "http://${address}:${port}/health", interval: 10s }]
       groups:
         zone-a: { zone: a, hosts: { "web[01:04]": { address: "10.0.1.[21:24]" } } }
         zone-b: { zone: b, hosts: { "web[05:08]": { address: "10.0.2.[21:24]" } } }

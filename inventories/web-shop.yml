@@ -38,11 +38,11 @@ datacenters:
           dns_forward: unbound
           uses: { services: [postgres] } # as postgres.service.consul
           services:
-            web: { port: 8080, tags: [metrics], checks: [{ http: "http://${address}:8080/health", interval: 5s }] }
+            web: { port: 8080, tags: [metrics], checks: [{ http: "http://${address}:${port}/health", interval: 5s }] }
         database:
           hosts: { db1: { address: 10.0.3.1 } }
           services:
-            postgres: { port: 5432, checks: [{ tcp: "${address}:5432", interval: 5s }] }
+            postgres: { port: 5432, checks: [{ tcp: "${address}:${port}", interval: 5s }] }
 prometheus:
   scrape_agents: true
   alerts: true

@@ -71,9 +71,10 @@ properties:
     examples: [{ vault: { services: { vault: { port: 8200 } } } }]
   templates:
     description: >-
-      Liquid files next to the inventory that replace built-in templates. `consulgen template` lists the names.
+      Liquid files next to the inventory that replace built-in templates. `consulgen template` lists the names. False
+      leaves out an optional file.
     type: [object, "null"]
-    additionalProperties: { type: string }
+    additionalProperties: { type: [string, boolean], x-words: the path of a template or false }
     examples: [{ haproxy.cfg: haproxy.cfg.liquid }]
   port_sets:
     description: Sets of ports for several agents on one machine. Hosts choose one with port_set.
@@ -1176,6 +1177,13 @@ definitions:
         description: The variable with a host's zone.
         type: [string, "null"]
         examples: [placement.availability_zone]
+      vars: &hosts_from_vars
+        description: >-
+          The variables that each host brings from the file, for ${vars.NAME}. They win over inherited values, and
+          `hosts` wins over them. They get into Git and the bundle, so list no secret.
+        type: [array, "null"]
+        items: { type: string }
+        examples: [[env, nodes]]
       short_names: &short_names
         description: Name each host after the part before the first dot.
         type: [boolean, "null"]
@@ -1190,6 +1198,7 @@ definitions:
       where: *hosts_from_where
       address: *hosts_from_address
       zone: *hosts_from_zone
+      vars: *hosts_from_vars
       short_names: *short_names
     additionalProperties: false
 
@@ -2271,6 +2280,26 @@ definitions:
     x-words: "{ secret: name }"
     x-secret: "yes"
     defaultSnippets: [{ label: "{ secret: name }", body: { secret: $1 } }]
+
+  # Only its own keys. The generator adds those of Consul.
+  service:
+    properties:
+      loop:
+        description: >-
+          A list, or a variable with one. The service gets an instance for each item, which is ${item} or ${item.KEY}.
+          Only below `services`.
+        type: [array, string, "null"]
+        pattern: '^\$\{[^}]+\}$'
+        x-words: a list or a placeholder for one
+        examples: ["${vars.instances}", [blue, green]]
+      managed:
+        description: >-
+          False says that another tool installs the service's file. The agent's token may register it, and lint, the
+          plan and Prometheus know it. Only below `services`.
+        type: [boolean, string, "null"]
+        pattern: '^\$\{[^}]+\}$'
+        x-words: true or false
+        examples: [false]
 
   services:
     description: Services that each of these agents registers, by id, in Consul's own keys.

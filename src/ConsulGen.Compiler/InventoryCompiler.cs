@@ -147,6 +147,7 @@ public static class InventoryCompiler
     {
         topology = CustomFiles.RenderAll(topology, files, findings);
         topology = TemplateRendering.AddTo(topology, TemplateSet.Read(inventory.Templates, files, findings));
+        LeftOutFiles.Report(topology, findings);
         return AclDefinitionReader.AddTo(topology, inventory.AclObjects, files, findings);
     }
 

@@ -47,7 +47,7 @@ internal sealed partial class MessageMatcher(Dictionary<string, int> left, Basel
             ];
     }
 
-    /// <summary>The words in quotes, hosts, addresses, versions, and names such as dc1. Counts and dates vary.</summary>
+    /// <summary>Quoted words, hosts, addresses, versions, and names such as dc1. Counts and dates vary.</summary>
     private static HashSet<string> ListNames(string message, HashSet<string> hosts) =>
         [
             .. from word in Word().Matches(message)

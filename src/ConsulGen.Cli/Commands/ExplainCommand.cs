@@ -16,7 +16,7 @@ internal sealed class ExplainOptions : CommandOptions
     [Value(
         0,
         MetaName = "NAME",
-        HelpText = "A rule, a risk, a check, a key, or a version of Consul. Without it, lists the first three."
+        HelpText = "A rule, risk, check, key, placeholder, version of Consul, or word to search. Default: a list."
     )]
     public string Rule { get; set; } = "";
 
@@ -64,6 +64,15 @@ internal static class ExplainCommand
         if (usesDefault && FindCustomPage(options.Rule, InventoryInput.DefaultPath, context) is { } custom)
         {
             context.Out.Write(custom);
+            return ExitCode.Ok;
+        }
+
+        var found = KeySearch.FindByName(options.Rule);
+        if (found.Count == 0 && KeySynonyms.Find(options.Rule, KeySynonyms.Keys) is null)
+            found = KeySearch.FindByText(options.Rule);
+        if (found.Count > 0)
+        {
+            KeySearch.Write(found, context.Out);
             return ExitCode.Ok;
         }
 

@@ -4,10 +4,14 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen prepare prod.yml")]
+[Example("consulgen prepare inventories/*.yml")]
 [CommandGroup("Check and build")]
 [Verb("prepare", HelpText = "Export the hosts from Ansible, update the secrets, and build: all that you commit.")]
 internal sealed class PrepareOptions : WorkspaceOptions
 {
+    [Value(1, MetaName = "INVENTORY", HelpText = "Further inventories.")]
+    public IEnumerable<string> Others { get; set; } = [];
+
     [Option("new-cluster", HelpText = "Create the first secrets of a cluster that never ran.")]
     public bool NewCluster { get; set; }
 
@@ -24,6 +28,33 @@ internal sealed class PrepareOptions : WorkspaceOptions
 internal static class PrepareCommand
 {
     public static int Run(PrepareOptions options, CliContext context)
+    {
+        if (!options.Others.Any())
+            return Prepare(options, context);
+        if (options.Secrets is not null)
+            throw new InputException("--secrets works only with one inventory. Set `deploy.secrets` in each instead.");
+        var paths = options.Others.Prepend(options.Inventory);
+        var inventories = new InventoryLoader(paths, Profile.Default, context).LoadAll();
+        InventoryLoader.RequireDistinctNames(inventories);
+        var exitCode = ExitCode.Ok;
+        foreach (var (path, _) in inventories)
+        {
+            options.Inventory = path;
+            try
+            {
+                Prepare(options, context);
+            }
+            catch (DeployException e)
+            {
+                context.Error.WriteLine($"consulgen: {path}: {e.Message}\n{e.Details}".TrimEnd());
+                exitCode = ExitCode.GateFails;
+            }
+        }
+
+        return exitCode;
+    }
+
+    private static int Prepare(PrepareOptions options, CliContext context)
     {
         using var workspace = Workspace.Prepare(options, _ => options.NewCluster, context);
         var format = new TextFormat(context.UseColor(options.Color))

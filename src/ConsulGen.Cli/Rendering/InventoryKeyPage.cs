@@ -17,6 +17,8 @@ internal static class InventoryKeyPage
         ("host", ["datacenters", "dc1", "clients", "hosts", "web1"]),
     ];
 
+    public static IEnumerable<SchemaNode> LevelNodes => Levels.Select(level => SchemaNode.At(level.Path)!);
+
     /// <summary>Keys with their own example, for suggestions.</summary>
     public static IEnumerable<string> Names => Resources.List(Prefix, ".yml", typeof(InventoryKeyPage).Assembly);
 

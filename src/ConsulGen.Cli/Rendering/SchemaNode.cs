@@ -32,6 +32,15 @@ internal sealed class SchemaNode
         }
     }
 
+    /// <summary>The name of its definition. Null if it is written in place.</summary>
+    public string? Definition => _written.TryGetProperty("$ref", out var to) ? InventorySchema.NameOf(to) : null;
+
+    /// <summary>The value below a key that the author names, such as a service. Null if there is none.</summary>
+    public SchemaNode? Named => FindObject("additionalProperties");
+
+    /// <summary>An item of a list, or else this node.</summary>
+    public SchemaNode ItemOrSelf => FindObject("items") ?? this;
+
     /// <summary>The allowed words, or examples if any text is allowed.</summary>
     public IEnumerable<string> Values
     {
@@ -64,7 +73,7 @@ internal sealed class SchemaNode
     {
         SchemaNode? place = new(InventorySchema.File);
         foreach (var key in path)
-            place = place?.FindChild(key);
+            place = place?.ItemOrSelf.FindChild(key);
         return place;
     }
 
@@ -76,11 +85,11 @@ internal sealed class SchemaNode
             foreach (var pattern in patterns.EnumerateObject())
                 if (Regex.IsMatch(key, pattern.Name, RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1)))
                     return new SchemaNode(pattern.Value);
-        return
-            _resolved.TryGetProperty("additionalProperties", out var others) && others.ValueKind == JsonValueKind.Object
-            ? new SchemaNode(others)
-            : null;
+        return Named;
     }
+
+    private SchemaNode? FindObject(string keyword) =>
+        _resolved.TryGetProperty(keyword, out var inner) && inner.ValueKind == JsonValueKind.Object ? new(inner) : null;
 
     private static IEnumerable<string> Words(JsonElement list) =>
         list.ValueKind == JsonValueKind.Array ? list.EnumerateArray().Where(IsScalar).Select(w => w.ToString()) : [];

@@ -37,9 +37,9 @@ internal sealed class TextFormat(bool color) : IFindingsFormat
     {
         var worst = findings.MaxBy(finding => finding.Severity)!;
         var severity = _text.Paint(FindingText.Describe(worst.Severity), AnsiColor(worst.Severity));
-        var rules = Sentences.List(findings.Select(finding => finding.Rule));
         var place = SafeText.Sanitize($"{worst.Span.Path}:{worst.Span.Line}:{worst.Span.Column}");
-        output.WriteLine($"{place}: {severity} {rules}: For the details about your Consul, run `consulgen lint`.");
+        var summary = $"{Sentences.First(worst.Message)} {Sentences.First(worst.Help ?? "")}".TrimEnd();
+        output.WriteLine($"{place}: {severity} {worst.Rule}: {SafeText.Sanitize(summary)}");
     }
 
     public void Write(Finding finding, MaskedSource source, TextWriter output)

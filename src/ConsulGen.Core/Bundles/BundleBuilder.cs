@@ -104,7 +104,7 @@ public static class BundleBuilder
 
     private static List<HostFile> RenderAgentFiles(Agent agent, Topology topology, IEnumerable<IHostEmitter> emitters)
     {
-        var canUseCache = topology.Templates == TemplateSet.BuiltIn && topology.Alike.GroupOf(agent) is not null;
+        var canUseCache = !topology.Templates.HasReplacements && topology.Alike.GroupOf(agent) is not null;
         if (!canUseCache)
             return Render(agent, _ => true);
         var files = Render(agent, emitter => emitter is not ICachedEmitter);

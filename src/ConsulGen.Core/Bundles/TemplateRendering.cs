@@ -13,6 +13,8 @@ public static class TemplateRendering
     {
         if (templates == TemplateSet.BuiltIn)
             return topology;
+        if (!templates.HasReplacements)
+            return topology.With(templates);
         var hosts = MapValue.Derived(topology.Hosts.Select(host => (host.BundlePath, (Value)ListVariables(host))));
         return topology.With(templates.WithHosts(hosts));
     }
@@ -22,7 +24,7 @@ public static class TemplateRendering
     /// <returns>Whether it found a problem.</returns>
     public static bool ReportProblems(Topology topology, FindingBag findings)
     {
-        if (topology.Templates == TemplateSet.BuiltIn)
+        if (!topology.Templates.HasReplacements)
             return false;
         var found = new FindingBag();
         var templates = topology.Templates.ReportingTo(found);
@@ -36,7 +38,7 @@ public static class TemplateRendering
 
     /// <summary>The templates for a host's files.</summary>
     internal static TemplateSet TemplatesFor(this Topology topology, Host host) =>
-        topology.Templates == TemplateSet.BuiltIn ? topology.Templates : topology.Templates.ForHost(host.BundlePath);
+        topology.Templates.HasReplacements ? topology.Templates.ForHost(host.BundlePath) : topology.Templates;
 
     private static MapValue ListVariables(Host host) =>
         MapValue.Derived(

@@ -42,6 +42,10 @@ public static class Suggestion
     /// <summary>Whether at most two edits turn a name into the result of <see cref="For"/>.</summary>
     public static bool IsTypo(string name, string suggestion) => Distance(name, suggestion) <= 2;
 
+    /// <summary>Whether exactly one edit turns a name into the other, ignoring case.</summary>
+    public static bool IsOneEditAway(string name, string other) =>
+        Distance(name.ToLowerInvariant(), other.ToLowerInvariant()) == 1;
+
     /// <summary>A question with the result of <see cref="For"/>. Null if there is none.</summary>
     public static string? Ask(string name, IEnumerable<string> candidates) =>
         For(name, candidates) is { } close ? $"Did you mean `{close}`?" : null;

@@ -112,6 +112,7 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// <summary>Whether a unit restarts this client when it has lost all servers.</summary>
     public bool HasRejoinUnit =>
         WantsRejoin
+        && Keeps(OptionalFiles.Rejoin)
         && this is { IsServer: false, Install.Systemd: true, RetryJoin.Items.IsEmpty: false }
         && HttpApi.FromAgent(this) is { IsGuessed: false };
 

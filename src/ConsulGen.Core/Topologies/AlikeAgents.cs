@@ -137,7 +137,7 @@ public sealed class AlikeAgents
         && a.Services.SequenceEqual(b.Services, AreEqual);
 
     private static bool AreEqual(Service a, Service b) =>
-        a.Id == b.Id && ValueComparison.AreEqual(a.Definition, b.Definition);
+        a.Id == b.Id && a.IsManaged == b.IsManaged && ValueComparison.AreEqual(a.Definition, b.Definition);
 }
 
 /// <summary>Two or more <see cref="AlikeAgents"/>.</summary>

@@ -35,6 +35,11 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// </summary>
     public bool IsManaged { get; init; } = true;
 
+    /// <summary>What the inventory's <c>templates</c> set to false.</summary>
+    public OptionalFiles LeftOutFiles { get; init; }
+
+    public bool Keeps(OptionalFiles file) => (LeftOutFiles & file) == 0;
+
     /// <summary>The pool that this host stands for, or null for a single host.</summary>
     public Pool? Pool { get; init; }
 

@@ -7,6 +7,15 @@ namespace ConsulGen.Core.Topologies;
 public sealed record Service(string Id, MapValue Definition)
 {
     public string Name => Definition.Text("name") ?? Id;
+
+    /// <summary>False if another tool installs its file. The definition is then only an expectation.</summary>
+    public bool IsManaged => Unmanaged is null;
+
+    /// <summary>The <c>false</c> of its <c>managed</c>, with its position. Null for a managed service.</summary>
+    public ScalarValue? Unmanaged { get; init; }
+
+    /// <summary>The definition with <c>managed: false</c> if that is set, for <c>inspect</c> and <c>plan</c>.</summary>
+    public MapValue Settings => Unmanaged is null ? Definition : Definition.With("managed", Unmanaged);
 }
 
 /// <summary>A health check of a service, with the ID that Consul gives it.</summary>

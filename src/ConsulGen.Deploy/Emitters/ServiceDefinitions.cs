@@ -10,7 +10,7 @@ internal static class ServiceDefinitions
     public static JsonObject? Describe(Agent agent)
     {
         var described = new JsonObject();
-        foreach (var service in agent.Services)
+        foreach (var service in agent.Services.Where(service => service.IsManaged))
             if (Tenancy.IsDefault(service.Definition) && DefinitionKeys.IdOf(service.Definition) is { } id)
                 described[id.Text] = Describe(service);
         return described.Count > 0 ? described : null;

@@ -113,7 +113,7 @@ compare_files() {
     done
     while read -r effect path; do
         # The last run has installed this file. Without an entry in kind_of, the host no longer needs it.
-        if [[ $path && ! ${kind_of[$path]-} && -f $root$path ]]; then
+        if [[ $path && ! ${kind_of[$path]-} && -f $root$path ]] && ! is_file_of_foreign_service "$path"; then
             removed_files+=("$path")
             note_effect_of_change "$effect" "$path"
         fi

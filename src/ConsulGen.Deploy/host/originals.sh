@@ -54,3 +54,17 @@ remove_file_and_restore_original() {
     mv "$original" "$root$path"
     restore_labels "$path"
 }
+
+# Succeeds if another tool has written the file for a service with `managed: false`. It can have the name of ours.
+is_file_of_foreign_service() {
+    local path=$1 text name
+    [[ ${conf[foreign_service]-} && ${path%/*} == "$config_dir" ]] || return 1
+    [[ ${installed[checksum]-} != *"$(read_checksum "$root$path")"* ]] || return 1
+    # Without comments and spaces, HCL starts with service{ and JSON with {"service":
+    text=$(sed -E '/^[[:space:]]*(#|\/\/)/d' "$root$path" | tr -d '[:space:]')
+    [[ $text =~ ^\{?\"?[Ss]ervices?\"?[:={] && $path != */secrets.json ]] || return 1
+    while IFS= read -r name; do
+        if [[ $text == *[Nn]ame?(\")[:=]\""$name"\"* ]]; then return 0; fi
+    done <<<"${conf[foreign_service]}"
+    return 1
+}

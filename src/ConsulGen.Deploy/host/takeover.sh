@@ -136,7 +136,7 @@ mark_old_files_for_removal() {
     if [[ ${kind_of[$config_dir]-} ]]; then old+=("$root$config_dir"/{,.}*.{hcl,json}); fi
     for path in "${old[@]#"$root"}"; do
         # kind_of has each path that ConsulGen installs. Such a file is replaced, and not removed.
-        if [[ ${kind_of[$path]-} || -d $root$path ]]; then continue; fi
+        if [[ ${kind_of[$path]-} || -d $root$path ]] || is_file_of_foreign_service "$path"; then continue; fi
         removed_files+=("$path")
         if [[ $path == "$config_dir"/* ]] && defines_services_or_checks "$root$path"; then
             add_problem "the services and checks of $path stop working, unless the inventory has them"

@@ -199,8 +199,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             for (var i = 0; i < old.Services.Length; i++)
             {
                 var service = old.Services[i];
-                if (!IsSame(service.Definition, next.Services[i].Definition))
-                    Collect($"services.{service.Id}.", service.Definition, next.Services[i].Definition, changes);
+                if (!IsSame(service.Settings, next.Services[i].Settings))
+                    Collect($"services.{service.Id}.", service.Settings, next.Services[i].Settings, changes);
             }
 
             return;
@@ -218,7 +218,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
         // Duplicate ids are an error. Consul keeps the last one.
         static Dictionary<string, MapValue> DefinitionsById(Agent agent) =>
-            agent.Services.GroupBy(service => service.Id).ToDictionary(g => g.Key, g => g.Last().Definition);
+            agent.Services.GroupBy(service => service.Id).ToDictionary(g => g.Key, g => g.Last().Settings);
     }
 
     /// <summary>Whether both have a few services with the same ids in the same order.</summary>

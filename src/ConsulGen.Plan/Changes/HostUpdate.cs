@@ -161,7 +161,7 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
         if (!withFiles || (!next.IsManaged && keys.IsEmpty))
             return [];
         // A user's template can treat similar agents differently, and an address can decide whether an agent restarts.
-        var hasOwnTemplates = before.Templates != TemplateSet.BuiltIn || after.Templates != TemplateSet.BuiltIn;
+        var hasOwnTemplates = before.Templates.HasReplacements || after.Templates.HasReplacements;
         if (hasOwnTemplates || keys.Any(key => AlikeAgents.OwnKeys.Contains(key.Path)))
             return Compare();
         if (before.Alike.GroupOf(old) is not { } oldGroup || after.Alike.GroupOf(next) is not { } newGroup)

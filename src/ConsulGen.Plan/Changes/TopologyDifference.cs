@@ -42,7 +42,7 @@ internal static class TopologyDifference
 
     /// <summary>The team's own templates that are new, changed or removed, with their hashes.</summary>
     public static List<KeyChange> CompareTemplates(Topology old, Topology next) =>
-        CompareTemplateInputs(old.Templates.Hashes(""), next.Templates.Hashes(""));
+        CompareTemplateInputs(old.Templates.Hashes(), next.Templates.Hashes());
 
     public static List<KeyChange> CompareTemplateInputs(MapValue old, MapValue next) =>
         [.. CompareKeys(old, next).Select(key => key with { Path = "templates." + key.Path })];

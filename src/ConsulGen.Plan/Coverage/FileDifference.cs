@@ -82,7 +82,9 @@ internal static class FileDifference
         return Shorten(lines, text);
 
         static string Read(string name, Topology topology) =>
-            topology.Templates.FindReplacement(name)?.Text ?? TemplateSet.BuiltInText(name);
+            topology.Templates.IsLeftOut(name)
+                ? ""
+                : topology.Templates.FindReplacement(name)?.Text ?? TemplateSet.BuiltInText(name);
     }
 
     /// <summary>The first lines, without secrets and control characters.</summary>

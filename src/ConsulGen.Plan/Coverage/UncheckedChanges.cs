@@ -184,6 +184,8 @@ internal sealed class UncheckedChanges(
                 "This new instance gets requests for the running ones, which have another port.",
             [ServiceDifferences.OtherGroupKey] =>
                 "It has run only in another group. Check that these hosts have the application and its scripts.",
+            ["services", "managed"] =>
+                "Check that exactly one tool installs this service's file afterwards. Without a file, it is gone.",
             ["services", "tags"] => "A proxy takes its routes from these tags, and ConsulGen doesn't read them.",
             ["templates", ..] => "ConsulGen can't tell what your own template does.",
             _ => ExplainAgentKey(difference) ?? CannotJudge,

@@ -54,6 +54,25 @@ public sealed class InstallScriptTests : IDisposable
         static SortedSet<string> ListNames(string record) => [.. record.Split('\n').Select(line => line.Split('=')[0])];
     }
 
+    [ConditionalTheory(Needs.LinuxHost)]
+    [InlineData("service {\n  name = \"web\"\n  port = 81\n}\n", true)]
+    [InlineData("# by a role\n{ \"services\": [{ \"name\": \"web\" }] }", true)]
+    [InlineData("service {\n  name = \"web2\"\n}\n", false)]
+    [InlineData(null, false)]
+    public void a_service_that_another_tool_takes_over_keeps_only_that_tools_file(string? text, bool stays)
+    {
+        const string path = "/etc/consul.d/service-web.hcl";
+        Assert.Equal(0, _host.Install().ExitCode);
+        if (text is not null)
+            _host.Write(path, text);
+        _host.Build(ImageHost.Inventory.Replace("port: 80", "port: 80, managed: false"));
+
+        Assert.Equal(0, _host.Install().ExitCode);
+        Assert.Equal(stays, File.Exists(_host.Root + path));
+        Assert.Equal(0, _host.Call("remove").ExitCode);
+        Assert.Equal(stays, File.Exists(_host.Root + path));
+    }
+
     /// <summary>The engine has no hashes for a host that the inventory no longer has.</summary>
     [ConditionalFact(Needs.Time)]
     public void removes_a_host_without_those_hashes()

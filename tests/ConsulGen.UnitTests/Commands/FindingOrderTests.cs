@@ -30,7 +30,7 @@ public sealed class FindingOrderTests : IDisposable
         string[] build = ["build", _scratch.Write("prod.yml", Old), "-o", _scratch["output"]];
 
         var line = Assert.Single(Tool.Run(build).Out.TrimEnd().Split('\n'));
-        Assert.Contains(":1:20: warning known-bad-release and unmaintained-release: ", line, StringComparison.Ordinal);
+        Assert.Matches(@":1:20: warning known-bad-release: Consul 1.22.7 has .*\. It is fixed upstream", line);
         Assert.Contains(
             "help: It is fixed upstream", Tool.Run([.. build, "--fail-on", "warning"]).Out, StringComparison.Ordinal);
     }

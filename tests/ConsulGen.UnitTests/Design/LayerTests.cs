@@ -22,6 +22,7 @@ public sealed partial class LayerTests
         "Inputs",
         "Usage",
         "Rendering",
+        "Baselines",
         "Secrets",
         "Deploying",
         "Commands",

@@ -18,6 +18,7 @@ public sealed partial class RecipeTests
           "consul": { "hosts": ["a1", "a2"] } }
         """;
 
+    private const string Move = "Move services from ansible-consul";
     private const string NomadJob = "Scrape Nomad's servers and clients";
 
     private const string Config = "rootfs/etc/consul.d/consul.hcl";
@@ -26,7 +27,7 @@ public sealed partial class RecipeTests
     private static readonly Dictionary<string, (string File, string Text)> Results = new()
     {
         ["Take hosts from Ansible"] = ($"dc1/node1/{Config}", "10.0.9.2"),
-        ["Register a service on some hosts"] = ("dc1/web2/rootfs/etc/consul.d/service-web.hcl", "//10.0.2.2/health"),
+        ["Register a service on some hosts"] = ("dc1/web2/rootfs/etc/consul.d/service-web.hcl", "//10.0.2.2:80/health"),
         ["Run a script as a health check"] = ($"dc1/client1/{Config}", "check_disk\", \"-w\", \"20%\"]"),
         ["Run a command when a key changes"] = ("dc1/client1/rootfs/etc/consul.d/consul.json", "\"web/limit\""),
         ["Change one host's data directory"] = ($"dc1/client2/{Config}", "data_dir = \"/srv/consul\""),
@@ -95,10 +96,35 @@ public sealed partial class RecipeTests
     }
 
     [Fact]
+    public void the_services_of_ansible_consul_move_with_a_loop()
+    {
+        using var scratch = new ScratchDirectory();
+        scratch.Write(
+            "hosts.json",
+            """
+            { "s1": "10.0.0.1",
+              "s2": { "address": "10.0.0.2", "consul_services": [{ "name": "web", "port": 80, "tags": ["blue"] }] },
+              "s3": "10.0.0.3" }
+            """
+        );
+        const string rest = """
+            consul: { version: 2.1.1 }
+            acl: true
+            datacenters: { dc1: { servers: { hosts_from: {} } } }
+            """;
+
+        var built = Tool.Run("build", scratch.Write("x.yml", $"{ReadBlock(Move)}\n{rest}"), "-o", scratch["out"]);
+
+        Assert.True(built.ExitCode == 0, built.Out);
+        var file = Assert.Single(Directory.GetFiles(scratch["out/x/hosts"], "service-*", SearchOption.AllDirectories));
+        Assert.Matches("(?s)name += \"web\".*port += 80.*blue", File.ReadAllText(file));
+    }
+
+    [Fact]
     public void each_recipe_has_a_test()
     {
         var headings = Recipe().Matches(DocPage.Text(Page)).Select(recipe => recipe.Groups["heading"].Value);
-        string[] withOwnTest = [NomadJob, "Find out why a host has a value", "Silence a warning"];
+        string[] withOwnTest = [Move, NomadJob, "Find out why a host has a value", "Silence a warning"];
         Assert.Equal(withOwnTest, headings.Except(Results.Keys));
     }
 

@@ -83,6 +83,8 @@ public sealed class HintTests
     [InlineData("bind_addr: 10.0.1.1", "Move it below `agent`.", "agent: { bind_addr: 10.0.1.1 }")]
     [InlineData("meta: { rack: a }", "node_meta", "agent: { node_meta: { rack: a } }")]
     [InlineData("tags: [a]", "`services: {", "services: { web: { port: 80, tags: [a] } }")]
+    [InlineData("checks: []", "into its service", "services: { a: { port: 80, checks: [{ ttl: 5s }] } }")]
+    [InlineData("loop: [a]", "Only a service", "services: { web: { loop: [a], port: 80 } }")]
     [InlineData("timeout: 5s", "To list the valid keys", "")]
     [InlineData("ansible_port: 2222", "`deploy.ansible_inventory`", "")]
     [InlineData("pool: {}", "can be a pool", "")]

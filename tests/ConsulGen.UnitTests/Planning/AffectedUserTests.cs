@@ -78,7 +78,7 @@ public sealed class AffectedUserTests
     {
         var plan = Plan(Replace("[GET, POST]", "[GET, PUT]"), Replace("\"cart\": 50", "\"cart\": 5"));
         var comment = Comment(plan);
-        Assert.Matches("^.* Warning: The service `front`.*\n\n..Who is affected..\n\n- .*See the heading", comment);
+        Assert.Matches("^.* Warning: The service `front`.*\n\n..Who is affected..\n\n- .*`front`", comment);
         Assert.Matches("(?s)- [^\n]*\"POST\".*[+] [^\n]*\"PUT\"", comment);
         Assert.Matches("(?s)<details>.*3 servers.*Order.*To roll back.*</details>", comment);
         var user = Assert.Single(PlanJson.Create(plan)["affected"]!.AsArray())!;

@@ -28,25 +28,20 @@ public sealed partial class PlanMarkdownTests : IDisposable
         new PlanTextFormat(color: false, text).Write(plan);
         PlanMarkdownFormat.Write(plan, markdown);
 
-        var heading = PlanText.Sentence(plan);
         // Markdown has the unchanged sizes of datacenters in its part about deploying, which not every plan has.
         var omittedLines = PlanTextFormat.ListCommands(plan).Any() ? [] : PlanText.UnchangedSizes(plan);
         var unfolded = Regex.Replace(markdown.ToString(), "<details><summary>Changes.*", "Changes");
         var markdownContent = OnlyInMarkdown().Replace(unfolded, "") + string.Join('\n', omittedLines);
-        // The text repeats its heading in the first finding, and Markdown doesn't.
-        var repeated = PlanText.Findings(plan).Select(one => Sentences.First(one.Finding.Message));
-        repeated = repeated.Where(first => heading.Contains(first.TrimEnd('.'), StringComparison.Ordinal));
-        markdownContent = markdownContent.Replace("See the heading.", "", StringComparison.Ordinal);
-        markdownContent += " " + string.Join(' ', repeated);
         Assert.Equal(SortWords(OnlyInText().Replace(text.ToString(), "")), SortWords(markdownContent));
     }
 
     [Fact]
-    public void a_finding_does_not_repeat_the_heading()
+    public void a_finding_has_its_own_sentence_also_if_the_heading_has_it()
     {
         var change = VerdictCase.All["a restart hides two only instances"];
         var lines = Plan(change.Old, change.New).Split('\n');
-        Assert.Equal(lines[0], Assert.Single(lines, line => Regex.IsMatch(line, "find nothing for some seconds")));
+        Assert.Contains("find nothing for some seconds", lines[0]);
+        Assert.Contains(lines, line => Regex.IsMatch(line, "^- .*find nothing for some seconds"));
     }
 
     [Fact]

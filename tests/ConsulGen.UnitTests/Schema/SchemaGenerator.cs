@@ -30,7 +30,10 @@ internal static class SchemaGenerator
         var definitions = schema["definitions"]?.AsObject()
             ?? throw new InvalidDataException("the schema has no definitions");
         definitions["agent"] = Object("", "Agent configuration, in Consul's own keys.");
+        var ownKeys = Properties(definitions["service"]);
         definitions["service"] = Object("service.", "A service definition, in Consul's own keys.");
+        foreach (var (name, key) in ownKeys)
+            Properties(definitions["service"])[name] = key!.DeepClone();
         definitions["check"] = OrPlaceholder(Object("check.", "A health check, in Consul's own keys."));
         Properties(definitions["risk"])["accept"]!["enum"] = new JsonArray([.. RiskCatalog.All.Keys]);
         AddInheritedKeys(schema, definitions);

@@ -1,5 +1,5 @@
 # shellcheck shell=bash source=common.sh
-# An earlier ConsulGen deploys a cluster, and NEW_CONSULGEN takes it over with the same inventory. .ci/upgrade runs this.
+# An earlier ConsulGen deploys a cluster, and NEW_CONSULGEN takes it over with the same inventory: see .ci/upgrade.
 # The argument lists the hosts that get the new files from install.sh. `apply` updates the others.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
@@ -59,7 +59,8 @@ keeps_all_data
 if [[ $vip ]]; then
     for host in lb1 lb2; do
         on "$host" 'systemctl is-active --quiet consul-haproxy && systemctl is-active --quiet consul-keepalived'
-        on "$host" '! systemctl is-active --quiet haproxy keepalived && ! systemctl is-enabled --quiet haproxy keepalived'
+        on "$host" '! systemctl is-active --quiet haproxy keepalived'
+        on "$host" '! systemctl is-enabled --quiet haproxy keepalived'
     done
 fi
 succeeds apply

@@ -25,7 +25,7 @@ internal static class GateComment
         var shown = new Repetitions();
         if (result.Inventories is [var only])
         {
-            var details = FormatDetails(only, only.Heading, shown);
+            var details = FormatDetails(only, shown);
             return Shorten($"{heading}Inventory: {FormatPath(only)}\n{details}", MaxBytes);
         }
 
@@ -44,7 +44,7 @@ internal static class GateComment
             title.Contains(inventory.Heading.Split(": ", 2)[^1].TrimEnd('.'), StringComparison.Ordinal);
 
         string FormatSection(InventoryResult inventory) =>
-            FormatDetails(inventory, hasHeadings ? inventory.Heading : "", shown);
+            FormatDetails(inventory, shown);
     }
 
     private static string ListVerdicts(GateResult result, Func<InventoryResult, string> describe) =>
@@ -56,12 +56,12 @@ internal static class GateComment
 
     private static string FormatPath(InventoryResult inventory) => Markdown.Code(inventory.Path);
 
-    private static string FormatDetails(InventoryResult result, string heading, Repetitions shown)
+    private static string FormatDetails(InventoryResult result, Repetitions shown)
     {
         using var output = new StringWriter(CultureInfo.InvariantCulture);
         if (result.Problem is { } problem)
             WriteProblem(problem, output);
-        var format = new PlanMarkdownFormat(output, heading.Truncate(MaxHeadingLength));
+        var format = new PlanMarkdownFormat(output);
         format.WriteFindings(result.CountedFindings);
         if (result.ShownPlan is { } plan)
             format.WriteDetails(plan, shown.SelectNewParts(plan, result.Path));

@@ -54,7 +54,7 @@ internal sealed class HostValues
             Add("consul." + key, value, agent.Install.Source[key]?.Origin);
         AddMap("agent", agent.Config);
         foreach (var service in agent.Services)
-            AddMap("services." + service.Id, service.Definition);
+            AddMap("services." + service.Id, service.Settings);
         foreach (var app in agent.Apps)
             AddMap("apps." + app.Name, app.HideTexts());
     }

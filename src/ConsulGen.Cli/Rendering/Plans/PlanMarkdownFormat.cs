@@ -5,8 +5,7 @@ namespace ConsulGen.Cli;
 
 /// <summary>For a comment on a pull request.</summary>
 /// <remarks>Text that could become markup is in code spans or blocks, because it can come from inventories.</remarks>
-/// <param name="heading">The heading above the details. A finding doesn't repeat a sentence of it.</param>
-internal sealed class PlanMarkdownFormat(TextWriter output, string heading)
+internal sealed class PlanMarkdownFormat(TextWriter output)
 {
     /// <summary>Beyond these, the list of changes is folded. With the titles, a comment then has 40 lines.</summary>
     private const int MaxVisibleLines = 33;
@@ -27,7 +26,7 @@ internal sealed class PlanMarkdownFormat(TextWriter output, string heading)
     {
         var heading = PlanText.Sentence(plan);
         output.Write($"## {ChooseIcon(plan.Verdict)}{Markdown.Sentence(heading)}\n");
-        new PlanMarkdownFormat(output, heading).WriteDetails(plan, PlanParts.FromPlan(plan));
+        new PlanMarkdownFormat(output).WriteDetails(plan, PlanParts.FromPlan(plan));
     }
 
     /// <summary>Lists findings of <c>lint</c> as a plan does.</summary>
@@ -91,11 +90,7 @@ internal sealed class PlanMarkdownFormat(TextWriter output, string heading)
         var (rule, _, span, message, _) = finding.Finding;
         var place = span.Exists ? " at " + Markdown.Code($"{span.Path}:{span.Line}:{span.Column}") : "";
         var source = $"**{finding.Label}** `{rule}`{place}";
-        var first = Sentences.First(message);
-        var rest = message[first.Length..].TrimStart();
-        if (heading.Contains(first.TrimEnd('.'), StringComparison.Ordinal))
-            yield return $"- {source}: See the heading.{(rest == "" ? "" : " " + Markdown.Sentence(rest))}";
-        else if (finding.NamesUsers)
+        if (finding.NamesUsers)
             yield return $"{Bullet(message)} ({source})";
         else
             yield return $"- {source}: {Markdown.Sentence(message)}";

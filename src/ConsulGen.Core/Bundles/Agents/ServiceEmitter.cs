@@ -16,7 +16,7 @@ internal sealed class ServiceEmitter : IAgentEmitter
             yield break;
         var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         // A service with a secret gets no file here, because install.sh writes it to secrets.json.
-        foreach (var service in agent.Services.Where(s => !s.Definition.HoldsSecret))
+        foreach (var service in agent.Services.Where(s => s.IsManaged && !s.Definition.HoldsSecret))
         {
             var document = MapValue.InOrder(("service", service.Definition));
             var json =

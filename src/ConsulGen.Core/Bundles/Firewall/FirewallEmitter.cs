@@ -35,7 +35,8 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
             unit.Service ?? (tool == FirewallTool.Firewalld ? "firewalld" : "ufw"),
             Describe(host).RulesFile,
             unit.Script,
-            IsShared: protectedUnit == BalancerSoftware.Nginx.Unit
+            IsShared: protectedUnit == BalancerSoftware.Nginx.Unit,
+            HasWatcher: host.Keeps(OptionalFiles.NftablesWatch)
         );
         var rules = topology.GetOrCreate(t => new FirewallRules(t)).Render(tool, hosts, model);
         yield return new HostFile(model.RulesFile, rules, tool == FirewallTool.Ufw ? "0755" : "0644")
@@ -43,9 +44,10 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
             ExtraUnit = ExtraUnit.ForFirewall(host),
         };
         yield return Render(unit.UnitFile, tool.ToString().ToLowerInvariant() + ".service");
-        if (tool == FirewallTool.Nftables)
-        {
+        if (tool == FirewallTool.Nftables && host.Keeps(OptionalFiles.NftablesDropIn))
             yield return Render($"{unit.UnitDir}/nftables.service.d/{unit.Unit}.conf", "nftables-drop-in.conf");
+        if (tool == FirewallTool.Nftables && model.HasWatcher)
+        {
             var watcher = ExtraUnit.ForFirewallWatcher(host);
             var watcherFile = Render($"{unit.UnitDir}/{watcher.Name}", "nftables-watch.service");
             yield return watcherFile with { ExtraUnit = watcher };
@@ -58,7 +60,7 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
             yield return new HostFile(unit.Script!, script, "0755");
         }
 
-        if (host is not Agent { Install.Systemd: false })
+        if (host is not Agent { Install.Systemd: false } && host.Keeps(OptionalFiles.FirewallCheck))
         {
             var path = $"{unit.UnitDir}/{protectedUnit}.service.d/consulgen-firewall.conf";
             yield return Render(path, "firewall-check.conf");
@@ -97,7 +99,8 @@ internal sealed record FirewallUnitModel(
     string Service,
     string RulesFile,
     string? Script,
-    bool IsShared
+    bool IsShared,
+    bool HasWatcher
 ) : ITemplateModel;
 
 /// <param name="Name">The name of the policy.</param>

@@ -22,7 +22,7 @@ public sealed record CheckGate(string Service, string Hash, int Seconds)
 
     public static IEnumerable<CheckGate> FromAgent(Agent agent)
     {
-        var definitions = AgentDefinitions.FromAgent(agent);
+        var definitions = ListOwnDefinitions(agent);
         if (definitions.Checks.IsEmpty)
             return [];
         return ListChecks(definitions).GroupBy(c => c.Service, c => c.Check).Select(Create);
@@ -35,7 +35,7 @@ public sealed record CheckGate(string Service, string Hash, int Seconds)
     /// </summary>
     public static IEnumerable<CheckGate> ForExport(Agent agent)
     {
-        var definitions = AgentDefinitions.FromAgent(agent);
+        var definitions = ListOwnDefinitions(agent);
         var parts = ListChecks(definitions).ToList();
         foreach (var service in definitions.Services)
         {
@@ -55,6 +55,13 @@ public sealed record CheckGate(string Service, string Hash, int Seconds)
         }
 
         return parts.GroupBy(part => part.Service, part => part.Check).Select(Create);
+    }
+
+    /// <summary>A deployment doesn't wait for the checks of a service that another tool installs.</summary>
+    private static AgentDefinitions ListOwnDefinitions(Agent agent)
+    {
+        var own = agent.Services.RemoveAll(service => !service.IsManaged);
+        return AgentDefinitions.FromAgent(own == agent.Services ? agent : agent with { Services = own });
     }
 
     private static IEnumerable<(string Service, MapValue Check)> ListChecks(AgentDefinitions definitions)

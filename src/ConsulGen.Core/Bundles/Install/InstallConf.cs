@@ -195,6 +195,8 @@ internal static class InstallConf
             foreach (var checksum in install.Checksums)
                 Set(Installation, "sha256", $"{checksum.Architecture} {checksum.Sha256}");
             Set(Installation, "config_dir", install.ConfigDir);
+            foreach (var name in agent.Services.Where(s => !s.IsManaged).Select(s => s.Name).Distinct())
+                Set(Installation, "foreign_service", name.ReplaceLineEndings(" "));
             Set(Installation, "data_dir", agent.DataDirectory?.TrimEnd('/'));
             Set(Installation, "log_file", agent.Config.Text("log_file") is { Length: > 0 } log ? log : null);
             Set(Installation, "user", install.User);

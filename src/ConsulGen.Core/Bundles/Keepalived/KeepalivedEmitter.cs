@@ -1,6 +1,7 @@
 using System.Net;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -33,7 +34,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
         var password = VipPassword.FileOf(topology) ?? "";
         var script = new VipScriptModel(path, ConfigFile, host.Address, password, Address.IsIPv4(vip));
         var unit = $"{ConsulInstall.Default.UnitDir}/{ExtraUnit.Keepalived.Name}";
-        return
+        List<HostFile> files =
         [
             new(ConfigFile, templates.Render("keepalived.conf", Escapes.Word, model))
             {
@@ -48,11 +49,11 @@ internal sealed class KeepalivedEmitter : IHostEmitter
             {
                 ExtraUnit = ExtraUnit.Keepalived,
             },
-            new("/etc/sysctl.d/60-consul-vip.conf", templates.Render("keepalived-sysctl.conf", Escapes.Word, script))
-            {
-                ExtraUnit = ExtraUnit.Sysctl,
-            },
         ];
+        if (!host.Keeps(OptionalFiles.KeepalivedSysctl))
+            return files;
+        var sysctl = templates.Render("keepalived-sysctl.conf", Escapes.Word, script);
+        return [.. files, new("/etc/sysctl.d/60-consul-vip.conf", sysctl) { ExtraUnit = ExtraUnit.Sysctl }];
     }
 
     private static KeepalivedModel CreateModel(LoadBalancer balancer, Topology topology, string script)

@@ -46,13 +46,16 @@ internal sealed class NginxEmitter : ILoadBalancerEmitter
             Override(streams, listener.Name + "_udp", listener, isUdp: true);
         }
 
-        return
+        List<HostFile> files =
         [
             new(StreamFile, $"{streams}") { Effect = FileEffect.Reload },
             new(IncludeFile(balancers[0]), Render("nginx-include.conf")) { Effect = FileEffect.Reload },
-            new(DropInFile, Render("nginx-drop-in.conf")),
-            new(SysctlFile, Render("nginx-sysctl.conf")) { ExtraUnit = ExtraUnit.Sysctl },
         ];
+        if (balancers[0].Keeps(OptionalFiles.NginxDropIn))
+            files.Add(new(DropInFile, Render("nginx-drop-in.conf")));
+        if (balancers[0].Keeps(OptionalFiles.NginxSysctl))
+            files.Add(new(SysctlFile, Render("nginx-sysctl.conf")) { ExtraUnit = ExtraUnit.Sysctl });
+        return files;
 
         string Render(string name) => templates.Render(name, Escapes.Word, model);
     }

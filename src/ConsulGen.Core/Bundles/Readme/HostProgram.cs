@@ -20,6 +20,10 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
         "Forwards connections to the agents, beside its other sites. A deployment only reloads it. A drop-in makes "
         + "systemd restart it after a failure.";
 
+    private const string KeepalivedSysctl =
+        " Its file in `/etc/sysctl.d` lets programs **on the whole machine** listen on addresses that the machine "
+        + "doesn't have.";
+
     private const string NginxKeepalive =
         "Shortens TCP keepalive from 2 hours to 30 seconds **for the whole machine**, so that nginx notices a server "
         + "that has lost its power. nginx can't set that time for its own connections.";
@@ -47,7 +51,7 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
             );
         if (host.Firewall is not null)
             yield return (ExtraUnit.ForFirewall(host).Name, "Loads the firewall rules for Consul's ports.");
-        if (host.Firewall?.Tool == FirewallTool.Nftables)
+        if (host.Firewall?.Tool == FirewallTool.Nftables && host.Keeps(OptionalFiles.NftablesWatch))
             yield return (ExtraUnit.ForFirewallWatcher(host).Name, "Restores the firewall rules after a flush.");
         foreach (var file in topology.GetCustomFiles(host))
             yield return (file.File.Path, "A file from `files` in the inventory.");
@@ -98,7 +102,8 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
         if (balancer.Kind == BalancerSoftware.Nginx)
         {
             yield return (balancer.Kind.Unit, NginxStreams);
-            yield return (NginxEmitter.SysctlFile, NginxKeepalive);
+            if (balancer.Keeps(OptionalFiles.NginxSysctl))
+                yield return (NginxEmitter.SysctlFile, NginxKeepalive);
         }
         else
         {
@@ -109,9 +114,8 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
         if (balancer.Vip is not null)
             yield return (
                 ExtraUnit.Keepalived.Name,
-                "An own instance of keepalived. It moves the shared address to a load balancer that works. Its file "
-                    + "in `/etc/sysctl.d` lets programs **on the whole machine** listen on addresses that the machine "
-                    + "doesn't have."
+                "An own instance of keepalived. It moves the shared address to a load balancer that works."
+                    + (balancer.Keeps(OptionalFiles.KeepalivedSysctl) ? KeepalivedSysctl : "")
             );
     }
 

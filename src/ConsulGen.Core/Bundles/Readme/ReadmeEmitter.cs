@@ -14,6 +14,8 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
 {
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
+        if (topology.Templates.IsLeftOut("README.md"))
+            yield break;
         var model = new ReadmeModel(topology);
         yield return new("README.md", topology.Templates.Render("README.md", Escapes.Markdown, model));
     }

@@ -23,7 +23,8 @@ public sealed class YamlKeyPaths
     {
         var index = Array.BinarySearch(_positions, (span.Line, span.Column));
         var keys = new Stack<string>();
-        for (var path = _paths.ElementAtOrDefault(index >= 0 ? index : ~index - 1); path is not null; path = path.Parent)
+        var nearest = _paths.ElementAtOrDefault(index >= 0 ? index : ~index - 1);
+        for (var path = nearest; path is not null; path = path.Parent)
             keys.Push(path.Key);
         return keys;
     }

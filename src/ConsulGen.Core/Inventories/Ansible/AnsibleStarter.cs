@@ -51,6 +51,7 @@ public sealed class AnsibleStarter
         _hasShortNames = shortNames.Distinct().Count() == shortNames.Count
             && _agents.Exists(host => HostsFrom.ShortenName(host.Key) != host.Key)
             && _agents.TrueForAll(host => NamePatterns.IsNode(HostsFrom.ShortenName(host.Key)));
+        NoteRunningCluster();
         NoteHosts(selected);
         _privateAddressVariables = FindPrivateAddressVariables();
         NotePublicAddresses();
@@ -245,6 +246,20 @@ public sealed class AnsibleStarter
         }
     }
 
+    private IEnumerable<string> ListConsulVariables() =>
+        _agents
+            .SelectMany(host => (host.Value as MapValue)?.Entries ?? [], (_, variable) => variable.Key)
+            .Where(name => name.StartsWith("consul_", StringComparison.Ordinal) && AnsibleHosts.IsUsableName(name));
+
+    private void NoteRunningCluster()
+    {
+        if (ListConsulVariables().Any())
+            _notes.Add(
+                "These hosts have `consul_*` variables, as for ansible-consul. If Consul already runs there, start "
+                    + "with `consulgen import` instead, which keeps its settings, keys and tokens."
+            );
+    }
+
     private void NoteOpenQuestions()
     {
         foreach (var hosts in _datacenters.Where(HasEvenServers))
@@ -253,9 +268,7 @@ public sealed class AnsibleStarter
                     + $"{_datacenterVariable} in Ansible, and start again. Otherwise, use 3 or 5."
             );
         string[] read = [VersionVariable, _datacenterVariable, _addressVariable ?? ""];
-        var unread = _agents
-            .SelectMany(host => (host.Value as MapValue)?.Entries ?? [], (_, variable) => variable.Key)
-            .Where(name => name.StartsWith("consul_", StringComparison.Ordinal) && AnsibleHosts.IsUsableName(name))
+        var unread = ListConsulVariables()
             .Except(read.Concat(RoleVariable.All.Select(variable => variable.Name)))
             .ToList();
         if (unread.Count > 0)

@@ -22,6 +22,7 @@ internal sealed partial class HostList
 
     /// <summary>The indexes in the text at which used keys and values start.</summary>
     private readonly HashSet<int> _used = [];
+    private readonly HashSet<Value> _usedWhole = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<string, List<string>> _privateAddressVariables = [];
     private readonly Lazy<(Value, string)?> _oddItem;
     private List<string>? _groups;
@@ -92,6 +93,7 @@ internal sealed partial class HostList
         JsonNode? CopyUsed(Value value) =>
             value switch
             {
+                _ when _usedWhole.Contains(value) => CopyWhole(value),
                 MapValue map => JsonLines.Map(
                     map.Entries.Where(e => IsUsed(e.KeySpan)).Select(e => (e.Key, CopyUsed(e.Value) ?? Mask(e.Value)))
                 ),
@@ -102,6 +104,19 @@ internal sealed partial class HostList
 
         // `where` tells a variable with another value from a missing one.
         static JsonNode? Mask(Value value) => value.HoldsNull ? null : "***";
+    }
+
+    /// <summary>Records that a value is used with all that it contains, and with its types.</summary>
+    public void UseWhole(Value value)
+    {
+        _usedWhole.Add(value);
+        Use(value.Span);
+        if (value is ScalarValue scalar)
+            NoteRedaction(scalar.Text, scalar.Span);
+        foreach (var entry in (value as MapValue)?.Entries ?? [])
+            UseWhole(Get(value, entry.Key)!);
+        foreach (var item in value.ListItems<Value>())
+            UseWhole(item);
     }
 
     /// <summary>Records that a key or value is used, and returns its position for reports.</summary>
@@ -205,7 +220,7 @@ internal sealed partial class HostList
         value switch
         {
             MapValue map when map["__ansible_vault"] is not null => "is encrypted with Ansible Vault",
-            ScalarValue text when text.Text.Contains("{{", StringComparison.Ordinal) =>
+            ScalarValue text when Jinja().IsMatch(text.Text) =>
                 "is a template, which the export doesn't render",
             _ => null,
         };
@@ -299,6 +314,15 @@ internal sealed partial class HostList
                 "Map each name to one address, such as `\"web1\": \"10.0.1.1\"`."
             )
             : hosts.Entries;
+
+    private static JsonNode? CopyWhole(Value value) =>
+        value switch
+        {
+            MapValue map => new JsonObject(map.Entries.Select(e => KeyValuePair.Create(e.Key, CopyWhole(e.Value)))),
+            ScalarValue { Kind: ScalarKind.String } text => text.Text,
+            ScalarValue other => JsonNode.Parse(other.Text),
+            _ => new JsonArray([.. value.ListItems<Value>().Select(CopyWhole)]),
+        };
 
     /// <summary>The hosts of a group and of its children, at any depth, or the host with this name.</summary>
     private List<ScalarValue> Members(string group, SourceSpan at)
@@ -408,6 +432,9 @@ internal sealed partial class HostList
             $"{Source.Path} has no {kind} `{name.Truncate()}`.",
             Suggestion.Ask(name, known) ?? "Check the name, and export the hosts again."
         );
+
+    [GeneratedRegex(@"\{[{%]")]
+    private static partial Regex Jinja();
 
     [GeneratedRegex(@"""(?>[^""\\\r\n]+|\\[^\r\n])*""?|[^\s{}\[\],:""]+")]
     private static partial Regex Token();

@@ -16,8 +16,12 @@ public sealed class HostsFrom
 
     private const string RoleRule = "role-differs-from-ansible";
 
+    private const string EmptyGroupHelp =
+        "Check the export. If this group should be empty, remove its `hosts_from`, or set it to `null`.";
+
     private readonly ReferencedFiles _files;
     private readonly Dictionary<SourceText, HostList> _lists = [];
+    private readonly Dictionary<HostList, HostVariables> _variables = [];
 
     /// <summary>The group of each host that the current datacenter has taken from a file.</summary>
     private readonly Dictionary<string, (YamlScalar Name, string Path)> _taken = [];
@@ -50,11 +54,14 @@ public sealed class HostsFrom
         _ansibleInventory = (root["deploy"] as YamlMapping)?["ansible_inventory"] as YamlScalar;
         // The first pass learns what is needed from each file. The second one points into copies without the rest.
         ExpandDatacenters(root);
+        foreach (var variables in _variables.Values)
+            variables.UseAll();
         foreach (var list in _lists.Values)
             list.MaskUnused();
         _findings = findings;
         _remainingHosts = 4 * Limits.Hosts;
         var expanded = ExpandDatacenters(root);
+        ReportMissingVariables();
         var defaults = root.Entries.FirstOrDefault(entry => entry.Key.Text == Key);
         if (defaults is { Value: YamlMapping } && _lists.Count == 0 && !_isUnreadable)
             UnusedSettings.Report(
@@ -65,6 +72,28 @@ public sealed class HostsFrom
                 "Add a `hosts_from` to `servers` or `clients`, such as `hosts_from: { group: consul }`. Or remove it."
             );
         return _isUnreadable ? null : expanded;
+    }
+
+    private void ReportMissingVariables()
+    {
+        foreach (var (list, variables) in _variables)
+            foreach (var name in variables.Missing)
+                _findings.Add(
+                    Rule,
+                    name.Span,
+                    $"No host in {list.Source.Path} has the variable `{name.Text.Truncate()}`.",
+                    SuggestExport(list, "Correct its name, or remove it from this list.")
+                );
+    }
+
+    /// <summary>Adds a first step to the help about a missing variable, because the export can lack it.</summary>
+    private string SuggestExport(HostList list, string help)
+    {
+        if (_exports.Values.Any(export => _lists[export] == list))
+            return help;
+        var command = ExportPaths.Contains(list.Source.Location) ? " with `consulgen prepare`" : "";
+        return $"If the variable is new in `hosts_from`, export the hosts again{command}. Otherwise, "
+            + $"{char.ToLowerInvariant(help[0])}{help[1..]}";
     }
 
     private YamlMapping ExpandDatacenters(YamlMapping root)
@@ -293,14 +322,14 @@ public sealed class HostsFrom
                 Rule,
                 (options["group"] ?? options["output"])?.Span ?? at,
                 $"This selects no hosts in {list.Source.Path}. A broken export must not remove them all.",
-                "Check the export. If this group should be empty, remove its `hosts_from`, or set it to `null`."
+                options.Where.IsEmpty ? EmptyGroupHelp : SuggestExport(list, EmptyGroupHelp)
             );
         else if (options["zone"] is { } zone && hosts.All(h => list.Variable(h.Value, zone.Text) is null))
             _findings.Add(
                 Rule,
                 at,
                 $"None of these hosts has the variable `{zone.Text.Truncate()}` for its zone.",
-                "Correct `zone` in `hosts_from`. If these hosts have no zone, add `zone: null` here."
+                SuggestExport(list, "Correct `zone`. If these hosts have no zone, add `zone: null` here.")
             );
         return hosts;
     }
@@ -347,6 +376,9 @@ public sealed class HostsFrom
         if (options.IsAnsible)
             yield return Entry("ansible_name", new YamlScalar(key.Span, host.Key, plain: false));
         var writtenKeys = written as YamlMapping;
+        var variables = _variables.GetOrAdd(list, _ => new HostVariables(list));
+        if (variables.Read(host, key, options, writtenKeys?["vars"], _findings) is { Entries.IsEmpty: false } vars)
+            yield return Entry("vars", vars);
         var zoneVariable = writtenKeys?["zone"] is null ? options["zone"]?.Text : null;
         if (zoneVariable is not null && list.Variable(host.Value, zoneVariable) is { } zone)
             yield return Entry("zone", Check("zone", zoneVariable, zone, text => !text.AsSpan().Contains('{')));
@@ -364,11 +396,12 @@ public sealed class HostsFrom
             if (value is ScalarValue { Kind: ScalarKind.String or ScalarKind.Integer } scalar && isValid(scalar.Text))
                 return new YamlScalar(list.Use(scalar.Span), scalar.Text, plain: false);
             var problem = value is null ? "is missing" : HostList.DescribeUnknown(value) ?? $"is not a valid {what}";
+            var help = $"Choose another variable with `{what}` in `hosts_from`, or set the host's `{what}` in `hosts`.";
             _findings.Add(
                 Rule,
                 value is null ? key.Span : value.Span with { Source = list.Source },
                 $"`{variable.Truncate()}` of `{key.Text}` {problem}.",
-                $"Choose another variable with `{what}` in `hosts_from`, or set the host's `{what}` in `hosts`."
+                value is null && options[what] is not null ? SuggestExport(list, help) : help
             );
             return key;
         }

@@ -14,6 +14,9 @@ internal sealed record HostsFromOptions(
         ImmutableSortedDictionary.Create<string, YamlEntry>(StringComparer.Ordinal)
     );
 
+    /// <summary>The names of the variables that each host brings.</summary>
+    public ImmutableArray<YamlScalar> Vars { get; private init; } = [];
+
     /// <summary>Whether the file is an export of Ansible.</summary>
     public bool IsAnsible => Values.ContainsKey("group");
 
@@ -24,17 +27,20 @@ internal sealed record HostsFromOptions(
     {
         var values = Values.RemoveRange(["group", "output"]);
         var where = Where;
+        var vars = Vars;
         foreach (var (key, value) in (level[HostsFrom.Key] as YamlMapping)?.Entries ?? [])
         {
             if (key.Text == "where")
                 where = value is YamlMapping conditions ? conditions.Entries.Aggregate(where, Merge) : where.Clear();
+            else if (key.Text == "vars")
+                vars = [.. key.Adds ? vars : [], .. (value as YamlSequence)?.Items.OfType<YamlScalar>() ?? []];
             else if (value is YamlScalar { IsNull: false } scalar)
                 values = values.SetItem(key.Text, scalar);
             else
                 values = values.Remove(key.Text);
         }
 
-        return new HostsFromOptions(values, where);
+        return new HostsFromOptions(values, where) { Vars = vars };
     }
 
     private static ImmutableSortedDictionary<string, YamlEntry> Merge(

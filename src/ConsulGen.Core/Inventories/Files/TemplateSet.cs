@@ -39,6 +39,12 @@ public sealed class TemplateSet
     /// <summary>The variables of each host, by its path in the bundle.</summary>
     private MapValue Hosts { get; init; } = MapValue.Empty;
 
+    /// <summary>The entries of <c>templates</c> that leave out an optional file.</summary>
+    public ImmutableArray<Entry> LeftOut { get; private init; } = [];
+
+    /// <summary>Whether the team has a template of its own, which can make any two hosts differ.</summary>
+    public bool HasReplacements => _replacements.Count > 0;
+
     /// <summary>The names of the built-in templates, in ordinal order.</summary>
     public static IEnumerable<string> Names => Resources.List(ResourcePrefix);
 
@@ -63,6 +69,16 @@ public sealed class TemplateSet
                 continue;
             }
 
+            if (files.Flag(name) is true)
+                findings.Add(Rule, value.Span, "`true` names no template.", "For the built-in one, remove this key.");
+            else if (files.Flag(name) is false && OptionalTemplates.Find(name) == OptionalFiles.None)
+                findings.Add(
+                    Rule,
+                    value.Span,
+                    $"`{name}` can't be left out, because its feature doesn't work without that file.",
+                    "Turn off the feature, or name your own template. Only these are optional: "
+                        + $"{string.Join(", ", Names.Where(n => OptionalTemplates.Find(n) != OptionalFiles.None))}."
+                );
             if (value is not ScalarValue { Kind: ScalarKind.String } file)
                 continue;
             if (read.ReadContent(file, Rule, findings) is not { } source)
@@ -74,7 +90,11 @@ public sealed class TemplateSet
                 Report(name, source, problem!, findings);
         }
 
-        return replacements.Count == 0 ? BuiltIn : new TemplateSet(replacements);
+        ImmutableArray<Entry> leftOut =
+        [
+            .. files.Entries.Where(e => OptionalTemplates.IsFalse(e) && OptionalTemplates.Find(e.Key) != 0),
+        ];
+        return replacements.Count == 0 && leftOut.IsEmpty ? BuiltIn : new(replacements) { LeftOut = leftOut };
     }
 
     /// <summary>A copy that reports problems instead of throwing. Only one thread may use it.</summary>
@@ -82,6 +102,7 @@ public sealed class TemplateSet
         new(_replacements.ToDictionary(r => r.Key, r => r.Value with { Uses = 0, HasFailed = false }), findings)
         {
             Hosts = Hosts,
+            LeftOut = LeftOut,
         };
 
     /// <summary>Reports the replacements that haven't been rendered since <see cref="ReportingTo"/>.</summary>
@@ -97,7 +118,7 @@ public sealed class TemplateSet
             );
     }
 
-    internal TemplateSet WithHosts(MapValue hosts) => new(_replacements) { Hosts = hosts };
+    internal TemplateSet WithHosts(MapValue hosts) => new(_replacements) { Hosts = hosts, LeftOut = LeftOut };
 
     /// <summary>The templates for the files of the host that has this path in the bundle.</summary>
     internal TemplateSet ForHost(string path) => new(_replacements, _findings) { Variables = Hosts.Map(path) };
@@ -111,13 +132,15 @@ public sealed class TemplateSet
             select variable
         );
 
-    /// <summary>A hash of each replaced template whose name starts with one of the prefixes.</summary>
-    public MapValue Hashes(params string[] prefixes) =>
+    /// <summary>A hash of each replaced template, and false for each that is left out.</summary>
+    public MapValue Hashes() =>
         MapValue.Derived(
             _replacements
-                .Where(r => prefixes.Any(prefix => r.Key.StartsWith(prefix, StringComparison.Ordinal)))
                 .Select(r => (r.Key, (Value)ScalarValue.From(new Content(r.Value.Source.Text).Hash[..8])))
+                .Concat(LeftOut.Select(entry => (entry.Key, entry.Value)))
         );
+
+    public bool IsLeftOut(string name) => LeftOut.Any(entry => entry.Key == name);
 
     /// <summary>The team's own file for a template, or null if the built-in one is used.</summary>
     public SourceText? FindReplacement(string name) => _replacements.GetValueOrDefault(name)?.Source;

@@ -40,6 +40,13 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             "Set it in your Ansible inventory, and name that in `deploy.ansible_inventory`."
         ),
         ("address", "meta", "For the node's metadata, write `agent: { node_meta: { rack: r1 } }`."),
+        (
+            "agent",
+            "check checks",
+            "Move it into its service, as in `services: { web: { checks: … } }`. For a check of the whole node, move "
+                + "it below `agent`."
+        ),
+        ("agent", "loop with_items", "Only a service has a loop, as in `services: { web: { loop: [a, b] } }`."),
         ("agent", "port tags", "It belongs to a service, as in `services: { web: { port: 80, tags: [v1] } }`."),
         ("address", "name", "The host's key is its name. For another node name, write `agent: { node_name: … }`."),
         ("agent", "site", "Move it below `servers`, `clients` or `load_balancers` of a datacenter."),

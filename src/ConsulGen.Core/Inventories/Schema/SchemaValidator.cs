@@ -341,6 +341,10 @@ internal sealed class SchemaFindings(JsonSchema root, YamlJsonReader reader, Fin
             return "Write `{ secret: NAME }`.";
         if (node is YamlSequence && reader.KeyOf(node) is { Text: "hosts" })
             return "Write each host as a key: `web1: { address: 10.0.0.1 }`.";
+        var isHost = schema.Properties.ContainsKey("wan_address") && !MisplacedKeys.IsAddress(node);
+        if (isHost && node is YamlScalar && reader.KeyOf(node) is { Text: "from" or "file" or "inventory" })
+            return "To take hosts from Ansible, write `hosts_from: { file: hosts.json, group: NAME }` in place of "
+                + "`hosts`. `consulgen init --from hosts.ini` sets that up.";
         if (reader.KeyOf(node) is { Text: "log_level" })
             return "Use the name of a log level, such as `INFO` or `DEBUG`.";
         if (node is YamlScalar wrong && IsMisunderstood(wrong, schema))

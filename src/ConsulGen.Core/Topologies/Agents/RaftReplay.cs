@@ -24,7 +24,10 @@ public static class RaftReplay
     /// which would mislead the commands of script checks and watches.
     /// </summary>
     public static bool CanUseSocket(Agent agent) =>
-        IsAffected(agent) && agent is { IsManaged: true, Install.Systemd: true } && !AgentScript.RunsAny(agent);
+        IsAffected(agent)
+        && agent is { IsManaged: true, Install.Systemd: true }
+        && agent.Keeps(OptionalFiles.BindAddress)
+        && !AgentScript.RunsAny(agent);
 
     /// <summary>Whether the server gets that socket unit.</summary>
     public static bool IsProtected(Agent agent, TemplateSet templates) =>

@@ -41,6 +41,8 @@ public sealed record ServiceInstance(string Name, Agent Agent, MapValue Definiti
             definition = definition.With("connect", connect);
         }
 
+        if (Agent.Services.FirstOrDefault(service => !service.IsManaged && service.Id == Id) is { } foreign)
+            definition = definition.With("managed", foreign.Unmanaged!);
         return CollectChecks(definition, ofAgent);
     }
 

@@ -129,15 +129,9 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             yield break;
         }
 
-        foreach (var (key, keySpan, declared) in machine.Services.Entries)
+        foreach (var (keySpan, instance) in ListInstances(machine, facts.Address, placeholders))
         {
-            if (declared is not MapValue value)
-                continue;
-            // Several machines can have the same service, but each agent needs unique IDs.
-            var derived = MapValue.Derived(("address", facts.Address), ("id", $"{machine.Name}-{key}"), ("name", key));
-            var definition = RejectSecrets(
-                Merge.Prune(Merge.Maps(derived, _types.Fit(value, placeholders.Expand(value), "service.")))
-            );
+            var definition = RejectSecrets(instance.Definition);
             if (definition.IsEmpty)
                 continue;
             // The ID is part of an API path and of a file name.
@@ -150,6 +144,33 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
                     $"`{(definition.Text("id") ?? "").Truncate()}` can't be the ID of an external service.",
                     "Rename the service, or set `id`. " + NamePatterns.NodeHelp
                 );
+        }
+    }
+
+    private IEnumerable<(SourceSpan KeySpan, Service Instance)> ListInstances(
+        ExternalMachine machine,
+        string address,
+        Placeholders placeholders
+    )
+    {
+        foreach (var entry in machine.Services.Entries)
+        {
+            if (entry.Value is not MapValue written)
+                continue;
+            if (written.Find("managed") is { } managed)
+                findings.Add(
+                    "value-not-allowed",
+                    managed.KeySpan,
+                    "An external service has no file that another tool could install.",
+                    "Remove `managed`. If another tool registers this service, remove the whole service."
+                );
+            // Several machines can have the same service, but each agent needs unique IDs.
+            var id = $"{machine.Name}-{entry.Key}";
+            var defaults = MapValue.Derived(("address", address), ("id", id), ("name", entry.Key));
+            var instances = new List<Service>();
+            new DeclaredService(entry, written, defaults).AddInstances(instances, placeholders, _types, findings);
+            foreach (var instance in instances.OrderBy(instance => instance.Id, StringComparer.Ordinal))
+                yield return (entry.KeySpan, instance);
         }
     }
 

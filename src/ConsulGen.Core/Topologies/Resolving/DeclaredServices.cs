@@ -6,59 +6,60 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>The services of a level, for all hosts that share it. The key is the default for id and name.</summary>
 internal sealed class DeclaredServices
 {
-    private readonly ImmutableArray<(string Key, MapValue Definition)> _declared;
-    private readonly ImmutableArray<Service> _services;
-    private readonly bool _areSame;
+    private readonly ImmutableArray<DeclaredService> _services;
+
+    /// <summary>What rules see: the services as they are written, but with only Consul's keys.</summary>
+    private readonly MapValue _declared;
+
+    private readonly bool _hasPlaceholders;
+
+    /// <summary>The instances of all hosts, once they are known. It stays default if hosts can differ.</summary>
+    private ImmutableArray<Service> _shared;
 
     public DeclaredServices(MapValue services)
     {
-        _declared = [.. services.Entries.Where(e => e.Value is MapValue).Select(e => (e.Key, (MapValue)e.Value))];
-        _services = [.. _declared.Select(d => CreateNamedService(d.Key, d.Definition))];
-        _areSame = !services.HasPlaceholders;
+        _services =
+        [
+            .. from entry in services.Entries
+            where entry.Value is MapValue
+            select new DeclaredService(entry, (MapValue)entry.Value, ListDefaults(entry.Key)),
+        ];
+        _declared = services.Select(entry => (entry.Value as MapValue)?.Without("loop", "managed") ?? entry.Value);
+        _hasPlaceholders = services.HasPlaceholders;
     }
 
-    /// <summary>The services of a host, with expanded placeholders.</summary>
-    public ImmutableArray<Service> Read(Placeholders placeholders, ExpandedTypes types)
+    /// <summary>The instances of a host, and its <see cref="Agent.DeclaredServices"/>.</summary>
+    public (ImmutableArray<Service> Instances, MapValue Declared) Read(
+        Placeholders placeholders,
+        ExpandedTypes types,
+        FindingBag findings
+    )
     {
-        if (_areSame)
-            return _services;
-        var services = ImmutableArray.CreateBuilder<Service>(_services.Length);
-        for (var i = 0; i < _services.Length; i++)
+        if (!_shared.IsDefault)
+            return (_shared, _declared);
+        placeholders.HasExpandedCollection = false;
+        var instances = new List<Service>(_services.Length);
+        var keys = new List<Entry>(_services.Length);
+        foreach (var service in _services)
         {
-            var (key, definition) = _declared[i];
-            if (!definition.HasPlaceholders)
-                services.Add(_services[i]);
-            // The key becomes the ID and the name. Expand the definition first, so that a `${` in the key stays
-            // literal.
-            else if (key.Contains('$', StringComparison.Ordinal))
-                services.Add(CreateNamedService(key, Expand(definition)));
-            else
-                services.Add(Service(key, Expand(_services[i].Definition)));
+            service.AddInstances(instances, placeholders, types, findings);
+            while (keys.Count < instances.Count)
+                keys.Add(service.HasLoop ? service.Entry with { Key = instances[keys.Count].Id } : service.Entry);
         }
 
-        return services.MoveToImmutable();
-
-        MapValue Expand(MapValue definition) => types.Fit(definition, placeholders.Expand(definition), "service.");
+        // Looped instances stand where they would if they were written out, whatever the order of their items.
+        var sorted = keys.Zip(instances);
+        if (_services.Any(service => service.HasLoop))
+            sorted = [.. sorted.OrderBy(pair => pair.First.Key, StringComparer.Ordinal)];
+        ImmutableArray<Service> all = [.. sorted.Select(pair => pair.Second)];
+        if (!_hasPlaceholders)
+            _shared = all;
+        // Rules need the expanded values if a placeholder stood for a whole list or map.
+        if (!placeholders.HasExpandedCollection && !_services.Any(service => service.HidesPlaceholders))
+            return (all, _declared);
+        var expanded = sorted.Select(pair => new Entry(pair.Second.Id, pair.First.KeySpan, pair.Second.Definition));
+        return (all, MapValue.Sorted(expanded, _declared.Origin));
     }
 
-    private static Service CreateNamedService(string key, MapValue definition)
-    {
-        var name = ScalarValue.From(key);
-        return Service(
-            key,
-            Merge.Maps(
-                MapValue.Sorted(
-                    [new Entry("id", SourceSpan.None, name), new Entry("name", SourceSpan.None, name)],
-                    Origin.Derived
-                ),
-                definition
-            )
-        );
-    }
-
-    private static Service Service(string key, MapValue definition)
-    {
-        var full = Merge.Prune(definition);
-        return new Service(full.Text("id") ?? key, full);
-    }
+    private static MapValue ListDefaults(string key) => MapValue.Derived(("id", key), ("name", key));
 }

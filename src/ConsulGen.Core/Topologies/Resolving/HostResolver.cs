@@ -38,6 +38,7 @@ internal sealed class HostResolver
     {
         _limit = new ExpansionLimit(Limits.ExpandedText / share, Findings);
         _inventory = inventory;
+        LeftOutFiles = OptionalTemplates.ReadLeftOut(inventory.Templates);
         HostReferences = new HostReferences(inventory, AddressOf);
         _installs = new InstallReader(Findings);
         _types = new ExpandedTypes(Findings);
@@ -59,6 +60,8 @@ internal sealed class HostResolver
     public HostReferences HostReferences { get; }
 
     public WanMembers WanMembers { get; }
+
+    public OptionalFiles LeftOutFiles { get; }
 
     /// <summary>The part of a host that doesn't depend on other hosts.</summary>
     public sealed record Draft(
@@ -220,16 +223,9 @@ internal sealed class HostResolver
 
     private Draft AddServices(Draft draft)
     {
-        draft.Placeholders.HasExpandedCollection = false;
-        var services = Services(draft.Level, draft.Placeholders);
-        var declared = draft.Level.Services;
-        // As in AddAgent, rules need the expanded values if a placeholder stood for a whole list or map.
-        if (draft.Placeholders.HasExpandedCollection)
-            declared = MapValue.Sorted(services.Select(ToEntry), declared.Origin);
-        return draft with { Services = services, DeclaredServices = declared };
-
-        Entry ToEntry(Service service) =>
-            new(service.Id, draft.Level.Services.Find(service.Id)?.KeySpan ?? draft.Host.Span, service.Definition);
+        var ofLevel = _services.GetOrAdd(draft.Level.Services, services => new DeclaredServices(services));
+        var (instances, declared) = ofLevel.Read(draft.Placeholders, _types, Findings);
+        return draft with { Services = instances, DeclaredServices = declared };
     }
 
     private MapValue Expand(MapValue declared, Placeholders placeholders) =>
@@ -312,6 +308,7 @@ internal sealed class HostResolver
             Security = draft.Security,
             DeclinesAcls = draft.Level.Settings["acl"] is ScalarValue,
             IsManaged = draft.Level.IsManaged,
+            LeftOutFiles = LeftOutFiles,
             Pool = draft.Pool,
             Firewall = Firewall(draft),
             Site = Site(draft),
@@ -349,14 +346,6 @@ internal sealed class HostResolver
     {
         var key = (server, version, declared, set, offset);
         return _ports.GetOrAdd(key, _ => Ports.Resolve(server, version, declared, set, offset));
-    }
-
-    private ImmutableArray<Service> Services(EffectiveLevel level, Placeholders placeholders)
-    {
-        var declared = level.Services;
-        if (!_services.TryGetValue(declared, out var services))
-            _services[declared] = services = new DeclaredServices(declared);
-        return services.Read(placeholders, _types);
     }
 
     private string ReadAddress(ScalarValue? value, string key, Placeholders placeholders)

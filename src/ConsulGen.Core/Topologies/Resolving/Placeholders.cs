@@ -50,6 +50,9 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
     /// </summary>
     public HostReferences? HostReferences { get; set; }
 
+    /// <summary>The service that is being expanded, for <c>${item}</c> and <c>${port}</c>. Else null.</summary>
+    public ServiceScope? Service { get; set; }
+
     public MapValue Vars() => Merge.Prune(Expand(vars));
 
     /// <summary>All placeholders except those for other hosts. Facts that the host doesn't have are null.</summary>
@@ -57,6 +60,8 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         MapValue.Derived(HostFacts.Names.Select(n => (n, (Value)Fact(n))).Append(("vars", Vars())));
 
     public MapValue Expand(MapValue map) => map.HasPlaceholders ? (MapValue)Expand(map, 0) : map;
+
+    public Value ExpandValue(Value value) => Expand(value, 0);
 
     /// <summary>Reads a block after expansion. Hosts share the result if it has no placeholders.</summary>
     public T Read<T>(MapValue declared, Dictionary<MapValue, T> known, Func<MapValue, T> read)
@@ -86,6 +91,9 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         );
         return new ScalarValue(ScalarKind.Null, "null") { Origin = scalar.Origin };
     }
+
+    /// <summary>Counts copies of a value toward the <see cref="ExpansionLimit"/>. False beyond it.</summary>
+    public bool TryRepeat(long cost, SourceSpan span) => limit.TryTake(cost, span);
 
     private ScalarValue Fact(string name)
     {
@@ -285,12 +293,25 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
 
         if (!_keptNames.IsEmpty && _keptNames.Contains(name.ToString()))
             return ($"${{{name}}}", null);
+        if (ServiceScope.IsOwnName(name))
+            return (null, FindInService(name.ToString(), span));
         return (
             null,
             HostReferences.IsHostReference(name)
                 ? ResolveHostReference(name.ToString(), span)
                 : Variable(name.ToString(), span, depth)
         );
+    }
+
+    private Value? FindInService(string name, SourceSpan span)
+    {
+        // A variable has one value for its whole host.
+        var scope = VariablesInProgress.Count == 0 ? Service : null;
+        if (scope?.Find(name) is { } value)
+            return value;
+        var (reason, help) = ServiceScope.ExplainMissing(scope, name);
+        Report(span, $"`${{{name.Truncate()}}}` has no value, because {reason}.", help);
+        return null;
     }
 
     private Value? ResolveHostReference(string name, SourceSpan span)
@@ -359,6 +380,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
     private void ReportUnknown(string name, SourceSpan span)
     {
         var known = (facts is null ? ["servers.DATACENTER"] : HostFacts.Names.Append("servers"))
+            .Concat(Service?.Names ?? [])
             .Concat(vars.Entries.Select(e => "vars." + e.Key))
             .Concat(facts?.Pool?.ValueNames.Select(value => Pool.ValuePlaceholder + value) ?? [])
             .ToList();
@@ -387,7 +409,8 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         var isVariable = name.StartsWith("vars.", StringComparison.Ordinal);
         var names = string.Join(", ", known.Take(MaxNames).Select(k => $"`${{{k}}}`"));
         var help = isVariable
-            ? "Add it to `vars` of this host, its group or its datacenter."
+            ? "Add it to `vars` of this host, its group or its datacenter. To take it from Ansible, list it in "
+                + "`hosts_from.vars`."
             : $"Use one of {names}{(known.Count > MaxNames ? " …" : ".")}" + " To write a literal `${`, use `$${`.";
         Report(
             span,
@@ -464,7 +487,7 @@ internal sealed class HostFacts(string inventory, string datacenter, HostEntry h
 /// <param name="characters">The limit for the hosts of one thread.</param>
 internal sealed class ExpansionLimit(long characters, FindingBag findings)
 {
-    public bool TryTake(int length, SourceSpan span)
+    public bool TryTake(long length, SourceSpan span)
     {
         if (characters < 0)
             return false;

@@ -291,6 +291,7 @@ public sealed class TopologyResolver
             Network = draft.Network,
             Sources = draft.Sources,
             IsManaged = draft.Level.IsManaged,
+            LeftOutFiles = resolver.LeftOutFiles,
             Firewall = resolver.Firewall(draft),
             Site = resolver.Site(draft),
             Vars = draft.Placeholders.Vars,

@@ -28,7 +28,14 @@ internal sealed class InvalidCheckTarget : LintRule
     {
         if (FindLiteral(check, "http") is { } url)
         {
-            if (!url.Text.Contains("://", StringComparison.Ordinal))
+            if (HostOf(url.Text).Split('?')[0] is "" or [':', ..] && !DialsOwnMachine(url.Text))
+                ReportFailure(
+                    url,
+                    "has no host",
+                    $"Write `{(url.Text.StartsWith("https:", StringComparison.Ordinal) ? "https" : "http")}://"
+                        + $"${{address}}{FormatPortAndPath(url.Text).Truncate()}`."
+                );
+            else if (!url.Text.Contains("://", StringComparison.Ordinal))
                 ReportFailure(
                     url,
                     "doesn't begin with `http://` or `https://`",
@@ -56,6 +63,13 @@ internal sealed class InvalidCheckTarget : LintRule
         void ReportFailure(ScalarValue value, string problem, string help) =>
             report(agent.SpanOf(value), $"This check always fails, because `{value.Text.Truncate()}` {problem}.", help);
     }
+
+    /// <summary>Go's client takes <c>http://:80/</c> for the local machine (<c>net.Dial</c>).</summary>
+    private static bool DialsOwnMachine(string url) => url.Contains("://:", StringComparison.Ordinal);
+
+    /// <summary>What follows the host in a URL that has none. Without a port, it gets an example.</summary>
+    private static string FormatPortAndPath(string url) =>
+        url.Split("://", 2)[^1] is [':', ..] rest ? rest : ":PORT" + url.Split("://", 2)[^1];
 
     /// <summary>The check's target, if it can be the DNS name of a service.</summary>
     private static ScalarValue? FindServiceTarget(MapValue check) =>

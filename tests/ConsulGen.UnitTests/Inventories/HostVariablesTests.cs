@@ -1,0 +1,80 @@
+namespace ConsulGen.Tests.Inventories;
+
+public sealed class HostVariablesTests
+{
+    private const string Export = """
+        {"_meta": {"hostvars": {
+          "s1": {"ansible_host": "10.0.0.1", "env": "ops", "password": "s3cr3t"},
+          "w1": {"ansible_host": "10.0.1.1", "env": {"__ansible_unsafe": "prod"}, "text": "${address}",
+                 "p": {"az": "a"}, "nodes": [{"port": 81, "on": true, "id": "1.10", "x": null, "tags": []}],
+                 "jinja": [{"a": "{{ s3cr3t }}"}], "vault": {"__ansible_vault": "s3cr3t"}},
+          "w2": {"ansible_host": "10.0.1.2"}}},
+         "consul": {"hosts": ["s1"]}, "web": {"hosts": ["w1", "w2"]}}
+        """;
+
+    private static Compilation Compile(string vars, string hosts = "", string export = Export)
+    {
+        var yaml = $$"""
+            consul: { version: 2.1.1 }
+            acl: true
+            deploy: { ansible_inventory: hosts.ini }
+            hosts_from: { file: hosts.json }
+            vars: { env: default }
+            datacenters:
+              dc1:
+                servers: { hosts_from: { group: consul } }
+                clients: { hosts_from: { group: web, vars: [{{vars}}] }, hosts: { {{hosts}} } }
+            """;
+        return InventoryCompiler.Compile(InventoryFiles.FromText("x.yml", yaml), new() { ExportHosts = _ => export });
+    }
+
+    private static string ShowVars(Compilation compilation, string host)
+    {
+        Assert.False(compilation.HasErrors, string.Join('\n', compilation.Findings.Select(Inputs.Show)));
+        var vars = compilation.Topology!.Hosts.Single(one => one.Name == host).Vars();
+        return JsonNode.Parse(JsonWriter.Write(vars))!.ToJsonString();
+    }
+
+    [Fact]
+    public void variables_keep_their_types_also_through_the_export()
+    {
+        const string vars = "env, nodes, text, p.az";
+        var first = Compile(vars);
+        var export = first.HostExports.Single().Text;
+        Assert.DoesNotContain("s3cr3t", export);
+        foreach (var compilation in new[] { first, Compile(vars, export: export) })
+            Assert.Equal(
+                """{"env":"prod","nodes":[{"id":"1.10","on":true,"port":81,"tags":[]}],"p":{"az":"a"},"""
+                    + """
+                    "text":"${address}"}
+                    """,
+                ShowVars(compilation, "w1")
+            );
+    }
+
+    [Fact]
+    public void they_win_over_inherited_values_and_lose_to_hosts()
+    {
+        Assert.Equal("""{"env":"prod"}""", ShowVars(Compile("env"), "w1"));
+        Assert.Equal("""{"env":"default"}""", ShowVars(Compile("env"), "w2"));
+        Assert.Equal("""{"env":"default"}""", ShowVars(Compile("env"), "s1"));
+        Assert.Equal("""{"env":"own"}""", ShowVars(Compile("env", "w1: { vars: { env: own } }"), "w1"));
+        Assert.Equal("""{"env":"default","vault":1}""", ShowVars(Compile("vault", "w1: { vars: { vault: 1 } }"), "w1"));
+    }
+
+    /// <summary>Otherwise, a group that starts to list it would silently get the inherited value.</summary>
+    [Fact]
+    public void the_export_has_a_listed_variable_for_all_groups() =>
+        Assert.Contains("ops", Compile("env").HostExports.Single().Text);
+
+    [Theory]
+    [InlineData("jinja", "A part of `jinja` of `w1` is a template")]
+    [InlineData("vault", "`vault` of `w1` is encrypted with Ansible Vault.")]
+    [InlineData("evn", "has the variable `evn`.")]
+    public void an_unknown_value_is_an_error(string vars, string message)
+    {
+        var compilation = Compile(vars);
+        Assert.Contains(message, compilation.Findings.Single(finding => finding.Severity == Severity.Error).Message);
+        Assert.DoesNotContain("s3cr3t", compilation.HostExports.Single().Text);
+    }
+}

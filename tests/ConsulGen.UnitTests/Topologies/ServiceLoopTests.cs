@@ -1,0 +1,90 @@
+namespace ConsulGen.Tests.Topologies;
+
+public sealed class ServiceLoopTests
+{
+    private const string Beacon = """
+        id: "b-${item.branch}", port: "${item.port}", checks: [{ tcp: "${address}:${port}", interval: 10s }]
+        """;
+
+    private static string Inventory(string services, string vars = "") =>
+        $$"""
+            consul: { version: 2.1.1 }
+            acl: true
+            gossip: true
+            tls: true
+            firewall: nftables
+            vars: { {{vars}} }
+            datacenters:
+              dc1:
+                servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+                clients:
+                  services: { {{services}} }
+                  hosts: { w1: { address: 10.0.1.1 } }
+            """;
+
+    private static List<string> ListFiles(string services, string vars = "") =>
+        [.. Inputs.Build(Inventory(services, vars)).Files.Select(file => $"{file.Path}\n{file.Text}")];
+
+    [Theory]
+    [InlineData("[{ branch: x, port: 81 }, { branch: y, port: 82 }]", "")]
+    [InlineData("[{ branch: y, port: 82 }, { branch: x, port: 81 }]", "")]
+    [InlineData("'${vars.n}'", "n: [{ branch: y, port: '82' }, { branch: x, port: 81 }]")]
+    [InlineData("['${vars.n}', { branch: x, port: '${vars.p}' }]", "p: 81, n: [{ branch: y, port: 82 }]")]
+    public void a_loop_gives_the_bundle_of_its_instances(string loop, string vars)
+    {
+        const string writtenOut = """
+            b-x: { name: b, port: 81, checks: [{ tcp: "10.0.1.1:81", interval: 10s }] },
+                    b-y: { name: b, port: 82, checks: [{ tcp: "10.0.1.1:82", interval: 10s }] }
+            """;
+        Assert.Equal(ListFiles(writtenOut), ListFiles($"b: {{ loop: {loop}, {Beacon} }}", vars));
+    }
+
+    [Fact]
+    public void an_empty_list_gives_no_instance() =>
+        Assert.Equal(ListFiles(""), ListFiles($"b: {{ loop: [], {Beacon} }}"));
+
+    [Fact]
+    public void hosts_with_one_definition_get_their_own_number_of_instances()
+    {
+        var yaml = Inventory("b: { loop: '${vars.n}', port: 80 }", "n: []")
+            .Replace("hosts: { w1:", "hosts: { w2: { address: 10.0.1.2, vars: { n: [one] } }, w1:");
+        var paths = Inputs.Build(yaml).Files.Select(file => file.Path);
+        Assert.Equal("hosts/dc1/w2/rootfs/etc/consul.d/service-b.hcl", paths.Single(p => p.Contains("d/service-b")));
+    }
+
+    [Theory]
+    [InlineData("b: { loop: [x, y], port: 80 }", "loop-items-conflict: The items `x` and `y` give two instances")]
+    [InlineData("b: { loop: [x, X], id: '${item}' }", "of `b` the ID `X`.")]
+    [InlineData("b: { loop: [x, y], id: '${item}', port: 80 }", "of `b` the port 80.")]
+    [InlineData("b: { loop: [{ a: 1 }], port: '${item.port}' }", "because the item `{ a: 1 }` lacks that key.")]
+    [InlineData("b: { port: '${item}' }", "because the service has no `loop`.")]
+    [InlineData("b: { port: '${port}' }", "because the service has no `port` yet.")]
+    [InlineData("b: { tags: ['${port}'] }", "because the service has no `port` yet.")]
+    [InlineData("b: { port: 80, tags: ['${vars.url}'] }", "because it doesn't stand in a service.")]
+    [InlineData("b: { loop: '${vars.text}' }", "`loop` needs a list")]
+    [InlineData("b: { loop: { a: 1 } }", "wrong-type")]
+    [InlineData("b: { port: 80, managed: '${vars.text}' }", "`managed` must be true or false")]
+    [InlineData("b: { port: 80, managed: nope }", "wrong-type")]
+    public void a_mistake_is_an_error(string service, string expected)
+    {
+        var errors = Inputs.Findings(Inventory(service, "url: ':${port}', text: x")).Where(IsError);
+        Assert.Contains(errors, error => $"{error.Rule}: {error.Message}".Contains(expected));
+    }
+
+    [Theory]
+    [InlineData("b: { loop: [x, y], id: '${item}', name: '${item}', port: 443 }")]
+    [InlineData("b: { loop: [1, 2], id: 'b${item}', address: '10.0.9.${item}', port: 80 }")]
+    public void instances_can_share_a_port_if_they_differ_in_name_or_address(string service) =>
+        Assert.DoesNotContain(Inputs.Findings(Inventory(service)), IsError);
+
+    [Fact]
+    public void an_unmanaged_service_gets_its_permission_but_no_file()
+    {
+        var files = ListFiles("geth: { managed: false, port: 8545 }");
+        Assert.DoesNotContain(files, file => file.Contains("consul.d/service-geth"));
+        Assert.Contains(files, file => file.StartsWith("cluster/") && file.Contains("geth"));
+        Assert.Contains(files, file => file.Contains("\nforeign_service=geth\n"));
+    }
+
+    private static bool IsError(Finding finding) => finding.Severity == Severity.Error;
+}
