@@ -24,7 +24,8 @@ agent:
   ui: true
 
 services:
-  node-exporter:
+  # Programs register more exporters through lb1. With the ID node-exporter, one would replace a client's own.
+  local-node-exporter:
     name: node-exporter
     address: "${address}"
     port: 9100

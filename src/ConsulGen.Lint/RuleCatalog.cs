@@ -76,6 +76,7 @@ public static class RuleCatalog
         new DatacenterNotJoined(),
         new DefaultTokenExposed { IsNewError = true },
         new DefaultTokenIsManagement(),
+        new DeployApiNotListening { IsNewError = true },
         new DeprecatedAgentKey(),
         new DiscoveryExceedsConnections(),
         new DnsForwardUnusable(),

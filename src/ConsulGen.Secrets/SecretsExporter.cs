@@ -43,34 +43,44 @@ public sealed class SecretsExporter(
     /// <param name="store">Null if the cluster of these hosts needs no secrets.</param>
     private List<BundleFile> ListFiles(List<Host> hosts, SecretStore? store, bool isNewCluster)
     {
-        var exported = new ExportedHost[hosts.Count];
-        ParallelWork.For(hosts.Count, i =>
-            exported[i] = export.ListFiles(hosts[i], name => FindSecret(store!, name), store?.Index?.Id, isNewCluster)
+        var secrets = hosts.ConvertAll(host => export.ListSecrets(host, one => FindSecret(store!, one), isNewCluster));
+        var values = ReadSecrets(
+            hosts.Zip(secrets).SelectMany(pair => pair.Second, (pair, one) => (PathOf(pair.First, one.Key), one.Value)),
+            store
         );
-        return [.. exported.SelectMany(host => host.PublicFiles), .. ReadSecrets(exported, store)];
+        var files = new List<BundleFile>[hosts.Count];
+        ParallelWork.For(hosts.Count, i =>
+        {
+            var own = secrets[i].Keys.ToDictionary(path => path, path => values[PathOf(hosts[i], path)]);
+            files[i] = export.ListFiles(hosts[i], store?.Index?.Id, secrets[i], own);
+        });
+        return [.. files.SelectMany(ofHost => ofHost)];
+
+        string PathOf(Host host, string path) => $"{export.DirectoryOf(host)}/{path}";
     }
 
     /// <summary>
-    /// Returns the files with the values. Decrypting takes most of an export's time, so a secret whose encrypted file
-    /// hasn't changed comes from the earlier export, if that has the value of the index.
+    /// Returns each value with a line feed, by its path. Decrypting takes most of an export's time, so a secret whose
+    /// encrypted file hasn't changed comes from the earlier export, if that has the value of the index.
     /// </summary>
-    private List<BundleFile> ReadSecrets(ExportedHost[] hosts, SecretStore? store)
+    private Dictionary<string, Content> ReadSecrets(IEnumerable<(string, ExportedSecret)> secrets, SecretStore? store)
     {
-        var files = new List<BundleFile>();
+        var values = new Dictionary<string, Content>();
         var missing = new Dictionary<string, SecretReference>();
-        foreach (var (path, secret) in hosts.SelectMany(host => host.Secrets))
+        foreach (var (path, secret) in secrets)
         {
             if (secret.Literal is { } literal)
-                files.Add(new BundleFile(path, literal + "\n"));
+                values[path] = new Content(literal + "\n");
             else if (store!.IsUnchanged(secret.Reference) && findEarlier(path, secret.Sha256) is { } content)
-                files.Add(new BundleFile(path, content));
+                values[path] = content;
             else
                 missing[path] = secret.Reference;
         }
 
         store?.DecryptAhead(missing.Values);
-        files.AddRange(missing.Select(secret => new BundleFile(secret.Key, store!.GetChecked(secret.Value) + "\n")));
-        return files;
+        foreach (var (path, reference) in missing)
+            values[path] = new Content(store!.GetChecked(reference) + "\n");
+        return values;
     }
 
     private static ExportedSecret FindSecret(SecretStore store, SecretReference reference)

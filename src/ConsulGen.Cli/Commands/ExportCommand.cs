@@ -9,7 +9,7 @@ namespace ConsulGen.Cli.Commands;
 [Example("consulgen export prod.yml -o export")]
 [Example("consulgen export prod.yml server1 -o export")]
 [CommandGroup("Check and build")]
-[Verb("export", HelpText = "Write each host's files, its secrets and install.sh, for your own tools to install.")]
+[Verb("export", HelpText = "Add the secrets and install.sh to each host's files, for your own tools to install.")]
 internal sealed class ExportOptions : CommandOptions
 {
     [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = InventoryHelp)]
@@ -20,6 +20,9 @@ internal sealed class ExportOptions : CommandOptions
 
     [Option('o', "output", Required = true, MetaValue = "DIR", HelpText = "Write each host to DIR/HOST.")]
     public string Output { get; set; } = "";
+
+    [Option("bundles", Default = DefaultOutput, MetaValue = "DIR", HelpText = "Refuse if DIR/NAME is out of date.")]
+    public string Bundles { get; set; } = DefaultOutput;
 
     [Option("new-cluster", HelpText = "Give the servers the management token, for their first start with ACLs.")]
     public bool NewCluster { get; set; }
@@ -38,8 +41,8 @@ internal static class ExportCommand
 {
     public static int Run(ExportOptions options, CliContext context)
     {
-        if (options.Output is "" || options.Secrets is "" || options.VaultPasswordFile is "")
-            throw new InputException("--output, --secrets or --vault-password-file is empty.");
+        if (options.Output is "" || options.Bundles is "" || options.Secrets is "" || options.VaultPasswordFile is "")
+            throw new InputException("--output, --bundles, --secrets or --vault-password-file is empty.");
         var inventory = InventoryCompiler.Compile(InventoryInput.Read(options.Inventory, context));
         if (inventory.Topology is not { } topology || inventory.HasErrors)
         {
@@ -48,7 +51,7 @@ internal static class ExportCommand
             return inventory.Topology is null ? ExitCode.Usage : ExitCode.GateFails;
         }
 
-        VersionPin.Check(LocalPath.Join(CommandOptions.DefaultOutput, topology.Name), options.AllowDowngrade);
+        VersionPin.Check(LocalPath.Join(options.Bundles, topology.Name), options.AllowDowngrade);
         var export = new HostExport(topology, InstallScript.File);
         var hosts = SelectHosts(topology, options);
         // Without --new-cluster, no server keeps the management token. So also export the servers whose last export has
@@ -62,6 +65,7 @@ internal static class ExportCommand
         hosts.AddRange(servers);
         var arguments = new SecretsArguments(topology, options.Inventory, options.Secrets, options.VaultPasswordFile);
         arguments.RequireOwn(context);
+        var isCompared = CompareWithBundle(inventory, arguments, options, context);
         var stored = arguments.Open(arguments.FindVault(context));
         var directory = new ExportDirectory(options.Output, topology.Name);
         var exporter = new SecretsExporter(topology, export, stored, directory.FindSecret, context.Progress);
@@ -80,9 +84,19 @@ internal static class ExportCommand
             context.Note($"Also exported {names}, whose last export had the management token.");
         }
 
+        if (!isCompared)
+            context.Note(
+                $"{options.Bundles} has no bundle of {topology.Name}, so nobody may have reviewed these files. If the "
+                    + "bundle is elsewhere, add --bundles DIR."
+            );
+        if (hosts.Where(export.NeedsInstallScript).Select(host => host.Name).ToList() is [_, ..] unfinished)
+            context.Note(
+                $"The rootfs of {HostNames.Short(unfinished)} lacks secrets.json, which needs a secret that only the "
+                    + "host has. Use install.sh there."
+            );
         context.Note(
             $"{options.Output}: {Quantity.Format(hosts.Count, "host")}, {Quantity.Format(written, "file")} written, "
-                + $"{deleted} deleted. To install a host, copy its directory there, and run its install.sh as root."
+                + $"{deleted} deleted. Copy each rootfs as the bundle's README says, or run the host's install.sh."
         );
         return ExitCode.Ok;
 
@@ -91,6 +105,25 @@ internal static class ExportCommand
         bool HasManagementToken(Host host) =>
             host is Agent { IsServer: true }
             && File.Exists(Path.Join(options.Output, export.DirectoryOf(host), SecretFiles.ManagementToken));
+    }
+
+    /// <summary>Makes sure that the hosts get the files that were reviewed. Returns false without a bundle.</summary>
+    /// <exception cref="DeployException">The bundle is out of date.</exception>
+    private static bool CompareWithBundle(
+        Compilation inventory,
+        SecretsArguments secrets,
+        ExportOptions options,
+        CliContext context
+    )
+    {
+        if (!Path.Exists(LocalPath.Join(options.Bundles, secrets.Topology.Name)))
+            return false;
+        secrets.RequireOwnBundle(options.Bundles, context);
+        var bundle = BundleLocation.Build(inventory, options.Inventory, options.Bundles)!;
+        var check = new GeneratedFilesCheck(secrets, options.Bundles, options.AllowDowngrade, context);
+        return check.FindOutdatedBundle(bundle) is { } outdated
+            ? throw new DeployException($"{outdated.Message} Nothing was written.", outdated.Help)
+            : true;
     }
 
     /// <exception cref="InputException">A name is unknown, or its host has no directory in the bundle.</exception>

@@ -47,6 +47,15 @@ internal sealed class GeneratedFilesCheck(
         return CheckVersion() ?? secretsProblem ?? Describe(changes);
     }
 
+    /// <summary>Compares only the bundle. Returns null if it is up to date.</summary>
+    /// <inheritdoc cref="FindOutdated" path="/exception"/>
+    public GateProblem? FindOutdatedBundle(Bundle bundle)
+    {
+        LinkPolicy.Check(output);
+        var changes = new BundleWriter(output).Compare(bundle);
+        return changes.IsUpToDate ? null : Describe(changes);
+    }
+
     private GateProblem? CheckVersion() =>
         VersionPin.FindConflict(BundleDirectory, allowsDowngrade) is { } conflict
             ? new(GateRule.BundleFromNewerVersion, conflict.Message, conflict.Advice)

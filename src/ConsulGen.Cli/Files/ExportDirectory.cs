@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Security.Cryptography;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
 
@@ -46,8 +47,7 @@ internal sealed class ExportDirectory(string directory, string cluster)
                 .. deleted.Select(path => (path, (Content?)null)),
                 (_manifest, manifest),
             ]);
-            foreach (var script in wanted.Values.Where(file => file.Executable))
-                SetPrivateMode(PathOf(script.Path));
+            SetModes(wanted.Values);
             DeleteEmptyParents(deleted);
             return (changed.Count, deleted.Count);
         }
@@ -82,7 +82,7 @@ internal sealed class ExportDirectory(string directory, string cluster)
             throw new DeployException(
                 $"{directory} has other files than an export of {cluster}. Choose a new or an empty directory."
             );
-        SetPrivateMode(directory);
+        SetMode(directory, Private);
     }
 
     /// <summary>Returns the SHA-256 of each file of earlier exports, by its path.</summary>
@@ -149,10 +149,45 @@ internal sealed class ExportDirectory(string directory, string cluster)
             tree.DeleteIfEmpty(parent);
     }
 
-    private static void SetPrivateMode(string path)
+    /// <summary>
+    /// Gives what is below a <c>rootfs</c> modes that do no harm on the host, because <c>rsync -a</c> and tar copy them
+    /// to <c>/</c> and <c>/etc</c>. Secrets stay private, and so does the host's directory above them.
+    /// </summary>
+    private void SetModes(IEnumerable<BundleFile> files)
+    {
+        var modes = new Dictionary<string, UnixFileMode>();
+        foreach (var file in files)
+        {
+            if (file.Executable)
+                modes[file.Path] = Private;
+            if (file.Path.Split('/', 3) is not [var host, "rootfs", _])
+                continue;
+            modes[host] = Private;
+            if (file.HostMode is [_, var owner, _, >= '4'])
+                modes[file.Path] = ParseMode(owner is '1' or '3' or '5' or '7' ? "755" : "644");
+            else
+                modes[file.Path] = ParseMode("600");
+            foreach (var parent in RelativePath.ListParents(file.Path).Where(parent => parent != host))
+                modes[parent] = ParseMode(FindDirectoryMode(parent[$"{host}/rootfs".Length..]));
+        }
+
+        ParallelWork.ForEach([.. modes], entry => SetMode(PathOf(entry.Key), entry.Value));
+
+        static string FindDirectoryMode(string path) =>
+            path switch
+            {
+                _ when StandardDirectories.IsWorldWritable(path) || path == "/run/lock" => "1777",
+                "/root" or "/root/.ssh" => "700",
+                _ => "755",
+            };
+
+        static UnixFileMode ParseMode(string octal) => (UnixFileMode)Convert.ToInt32(octal, 8);
+    }
+
+    private static void SetMode(string path, UnixFileMode mode)
     {
         if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(path, Private);
+            File.SetUnixFileMode(path, mode);
     }
 
     private string PathOf(string path) => LocalPath.Join(directory, path);

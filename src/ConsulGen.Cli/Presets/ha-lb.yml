@@ -17,7 +17,8 @@ tls: { https: true }
 acl: true
 
 services:                             # services on every agent
-  node-exporter:
+  local-node-exporter:                # an ID that no registration through the load balancer should use
+    name: node-exporter
     port: 9100
     tags: [metrics]
     checks: [{ http: "http://${address}:9100/metrics", interval: 10s }]

@@ -31,6 +31,31 @@ internal static partial class AgentPaths
         }
     }
 
+    /// <summary>The directories that must belong to the agent before it starts, without its RuntimeDirectory.</summary>
+    public static List<HostDirectory> ListCreatedAtStart(Agent agent) =>
+        [
+            .. from path in WritableDirectories(agent)
+            where StandardDirectories.OwnerOf(path) == DirectoryOwner.Program
+            where !agent.Install.Systemd || !StandardDirectories.IsBelow(path, "/run")
+            select new HostDirectory(path, ModeOf(agent, path), agent.Install.User, agent.Install.Group),
+        ];
+
+    /// <summary>An <c>ls</c> that shows only what others have put into this directory of a new agent.</summary>
+    public static string CreateListCommand(Agent agent, string directory)
+    {
+        var own =
+            from path in OutputDirectories(agent).Append(agent.Install.ConfigDir).Append(agent.Install.Binary)
+            where path != directory && StandardDirectories.IsBelow(path, directory)
+            select $" -I \"{path[directory.Length..].Split('/')[1]}\"";
+        return "ls -A -I lost+found" + string.Concat(own.Distinct());
+    }
+
+    /// <summary>The agent's secret settings, which the bundle has only as a template.</summary>
+    public static string SecretsFile(Agent agent) => agent.Install.ConfigDir + "/secrets.json";
+
+    /// <summary>The file from which the first leader of a new cluster creates the management token.</summary>
+    public static string ManagementTokenFile(Agent agent) => agent.Install.ConfigDir + "/initial-management.json";
+
     /// <summary>
     /// Returns the mode of one of the agent's directories. Other users may enter it only to reach a socket that
     /// <c>unix_sockets</c> opens to them.

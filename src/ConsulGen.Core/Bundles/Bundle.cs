@@ -85,4 +85,7 @@ public sealed record BundleFile(string Path, Content Content, bool Executable = 
         : this(path, new Content(text), executable) { }
 
     public string Text => Content.Text;
+
+    /// <summary>The mode of a host's file, as four octal digits. Null for other files, and for secrets.</summary>
+    public string? HostMode { get; init; }
 }

@@ -59,7 +59,8 @@ public static class BundleBuilder
         return RenderDirectory(host, topology, withHashes).ConvertAll(file =>
         {
             var name = file.Path.StartsWith('/') ? "rootfs" + file.Path : file.Path;
-            return FileHeader.AddTo(new BundleFile($"{host.BundlePath}/{name}", file.Content), topology);
+            var bundled = new BundleFile($"{host.BundlePath}/{name}", file.Content) { HostMode = file.Mode };
+            return FileHeader.AddTo(bundled, topology);
         });
     }
 
@@ -73,6 +74,8 @@ public static class BundleBuilder
             return new PoolImage(pool, topology).ListDirectory();
         host = InlinePlaintextSecrets(host, topology);
         var placed = PlacedFiles(host, topology);
+        placed.AddRange([.. HostPermissions.Emit(host, topology, placed)]);
+        placed.Sort(ByPath);
         if (host is LoadBalancer balancer)
             return [new("install.conf", InstallConf.Create(balancer, topology, placed).ToString()), .. placed];
 
@@ -89,7 +92,7 @@ public static class BundleBuilder
         return placed;
     }
 
-    /// <summary>The files that <c>install.sh</c> puts on the host's machine, in ordinal order of paths.</summary>
+    /// <summary>The files of all emitters for the host's machine, in ordinal order of paths.</summary>
     /// <param name="withCustomFiles">Includes files from the inventory's <c>files</c>.</param>
     public static List<HostFile> PlacedFiles(Host host, Topology topology, bool withCustomFiles = true)
     {
@@ -97,10 +100,15 @@ public static class BundleBuilder
         var files = host is Agent agent
             ? RenderAgentFiles(agent, topology, hostEmitters)
             : RenderBalancerFiles((LoadBalancer)host, topology, hostEmitters);
-        files.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
+        for (var i = 0; i < files.Count; i++)
+            if (host.ResolveLinks(files[i].Path) is var path && path != files[i].Path)
+                files[i] = files[i] with { Path = path };
+        files.Sort(ByPath);
         CheckDistinct(files.Select(f => f.Path));
         return files;
     }
+
+    private static int ByPath(HostFile a, HostFile b) => string.CompareOrdinal(a.Path, b.Path);
 
     private static List<HostFile> RenderAgentFiles(Agent agent, Topology topology, IEnumerable<IHostEmitter> emitters)
     {

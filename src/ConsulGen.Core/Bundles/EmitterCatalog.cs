@@ -8,6 +8,7 @@ internal static class EmitterCatalog
         new AgentConfigEmitter(),
         new ServiceEmitter(),
         new SystemdEmitter(),
+        new DirectoriesEmitter(),
         new SupervisorEmitter(),
         new RejoinEmitter(),
         new BindAddressEmitter(),

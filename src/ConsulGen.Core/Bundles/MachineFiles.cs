@@ -151,15 +151,21 @@ public static class MachineFiles
             .PlacedFiles(host, topology, withCustomFiles: false)
             .Select(f => f.Path)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
-        // These two paths aren't in the bundle, but install.sh writes them.
+        taken.UnionWith([HostPermissions.GetUsersPath(host), HostPermissions.GetModesPath(host)]);
+        // These paths aren't in the bundle, but install.sh writes them.
         if (host is Agent agent)
-            taken.UnionWith([agent.Install.Binary, agent.Install.ConfigDir + "/secrets.json"]);
+        {
+            string[] secrets = [AgentPaths.SecretsFile(agent), AgentPaths.ManagementTokenFile(agent)];
+            taken.UnionWith(secrets.Append(agent.Install.Binary).Select(host.ResolveLinks));
+        }
+
         // The machines of a pool use these two paths at boot.
         if (host is Agent { Pool: not null } pool)
             taken.UnionWith([Pool.Directory, PoolImage.PathOfMachineConfig(pool)]);
         foreach (var file in custom.Select(f => f.File))
         {
-            if (taken.FirstOrDefault(p => PathsConflict(p, file.Path)) is { } other)
+            var path = host.ResolveLinks(file.Path);
+            if (taken.FirstOrDefault(p => PathsConflict(p, path)) is { } other)
             {
                 found = true;
                 var reason = other == file.Path ? "this file" : $"`{other}`";
@@ -173,7 +179,7 @@ public static class MachineFiles
                 );
             }
 
-            taken.Add(file.Path);
+            taken.Add(path);
         }
 
         return found;

@@ -18,6 +18,9 @@ public sealed record DeploySettings(
     /// <summary>The position of <c>hosts: external</c>. None if deployments install the hosts through SSH.</summary>
     public SourceSpan ExternalSpan { get; private init; }
 
+    /// <summary>The position of <see cref="Api"/>.</summary>
+    public SourceSpan ApiSpan { get; private init; }
+
     /// <summary>Whether the team's own tools install the hosts, so that deployments use only the API.</summary>
     public bool HasExternalHosts => ExternalSpan.Exists;
 
@@ -57,6 +60,7 @@ public sealed record DeploySettings(
             map.Flag("vendor") is true
         )
         {
+            ApiSpan = api?.Span ?? SourceSpan.None,
             ExternalSpan = external,
         };
 

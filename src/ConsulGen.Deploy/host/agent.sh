@@ -1,6 +1,6 @@
 # Sends requests to the local agent with the command `consul`, and implements the subcommand ping.
 #
-# Globals read: binary, config_dir
+# Globals read: conf (install.conf), installed (the record of the last run), binary, config_dir, role, service
 
 # Only the leader answers this command. It lists no keys, and needs no token. The catalog proves nothing, because
 # `discovery_max_stale` lets any server answer for it.
@@ -55,6 +55,11 @@ read_token_details() {
 # Asks the leader through the agent.
 run_ping() {
     local answer status=0
+    if [[ $role == load_balancer ]]; then
+        ping_load_balancer
+        return
+    fi
+    if [[ ! ${installed[node]-} ]]; then select_agent_api conf; fi # Another tool has installed the files.
     answer=$(call_agent 20 "${ASK_LEADER[@]}") || status=$?
     # With `enable_key_list_policy`, the leader denies that. Old versions don't say whether it has rejected the token
     # instead, so the catalog must tell.
@@ -76,6 +81,14 @@ run_ping() {
         report_summary "can't query its agent"
         exit $EXIT_DIFFERS
     fi
+}
+
+ping_load_balancer() {
+    if ! is_listening; then
+        report_summary "$service doesn't listen on all of its ports: ${conf[listens]//$'\n'/, }"
+        exit $EXIT_DIFFERS
+    fi
+    report_summary "$service listens on its ports"
 }
 
 # An agent without a valid token stays alive, but the catalog gets none of its changes.

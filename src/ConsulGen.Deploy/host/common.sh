@@ -41,6 +41,7 @@ has_service_manager='' # whether services can be started, which they can't in an
 process=''             # "PID:START_TIME" of the service, or empty if it is stopped
 previous_owner=''      # the agent's UID:GID before this run, or empty if no agent has run here
 is_takeover=''         # whether an agent ran here that ConsulGen didn't install
+is_copy=''             # whether another tool has installed these files, which copy.sh explains
 is_occupied=''         # whether ConsulGen has installed a different agent under the same unit name
 
 # What the host must have. add_wanted_path in files.sh describes the four maps, whose keys are the paths.
@@ -56,7 +57,7 @@ removed_files=()
 changed_directories=()    # existing directories that get another owner or mode
 problems=()               # messages about differences other than the content of files
 drift=()                  # messages about differences that no change of the inventory explains
-declare -A new_headers=() # the set of changed files in which only the comment at the top differs
+declare -A new_headers=() # the set of changed files in which only the first comment, or a copy's mode, differs
 declare -A stale_units=() # the set of systemd units that must be enabled, started or restarted
 required_action=none      # what a running service needs: none, reload or restart
 running_version=''        # the version of Consul that runs, if it is known

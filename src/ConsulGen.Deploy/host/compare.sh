@@ -8,15 +8,15 @@
 #
 # Globals read: attributes_of (the wanted MODE UID GID), conf (install.conf),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image), config_dir, data_dir,
-#   effect_of, export_conf, has_service_manager, kind_of, old_service_manager, role, secrets, secrets_conf, service,
-#   source_of, subcommand, undo_archive, wanted_paths
+#   effect_of, export_conf, has_service_manager, is_copy, kind_of, old_service_manager, role, secrets, secrets_conf,
+#   service, source_of, subcommand, undo_archive, wanted_paths
 # Globals set: installed (the record of the last run), is_occupied (another agent has the unit),
 #   new_headers (files in which only a comment changes), option (the command line), stale_units (the units to restart),
 #   changed_directories, changed_files, drift, has_saved_tokens, is_takeover, old_data_dir, old_record_file,
 #   removed_files
 
-# Finds the service that runs here today, its process and its data. Sets is_occupied and is_takeover. If the record
-# belongs to another host, this fails, or for the engine's check empties `installed`.
+# Finds the service that runs here today, its process and its data. Sets is_occupied, is_takeover and is_copy. If the
+# record belongs to another host, this fails, or for the engine's check empties `installed`.
 read_and_report_current_service() {
     report architecture "$HOSTTYPE"
     if is_other_host_installed; then
@@ -36,7 +36,6 @@ read_and_report_current_service() {
     elif [[ $data_dir && -e $root$data_dir/serf ]] && ! is_data_of_failed_installation; then
         # There is no record, but an agent has left its gossip data here.
         is_takeover=1
-        report takeover yes
         if [[ $subcommand == check ]]; then report_known_members; fi
     fi
     if [[ $has_service_manager && $is_takeover ]]; then
@@ -45,6 +44,9 @@ read_and_report_current_service() {
         with_old_service read_process
         if [[ $old_service_manager == commands ]]; then check_pid_command; fi
     fi
+    detect_copy
+    if [[ $is_copy ]]; then is_takeover=''; fi
+    if [[ $is_takeover ]]; then report takeover yes; fi
     if [[ $old_data_dir ]]; then report_agent_data; fi
 }
 
@@ -56,7 +58,9 @@ compare_host() {
     compare_binary
     keep_binary_reachable
     compare_files
+    report_complete_copy
     if [[ $is_takeover ]]; then mark_old_files_for_removal; fi
+    mark_management_token_for_removal
     compare_owner
     compare_service
     compare_keyring
@@ -68,6 +72,13 @@ compare_host() {
     compare_selinux
     compare_record
     compare_agent_data
+}
+
+# The record doesn't list the file with the management token if a copy of an export's rootfs has brought it.
+mark_management_token_for_removal() {
+    local path=$config_dir/initial-management.json
+    [[ ${conf[initial_token_key]-} && ! $is_occupied && -f $root$path && ! ${kind_of[$path]-} ]] || return 0
+    contains "$path" "${removed_files[@]}" || removed_files+=("$path")
 }
 
 # An outdated record is a difference too, so that apply writes a new one.
@@ -161,8 +172,9 @@ compare_file() {
         # If the content is right, only the attributes differ.
         if [[ ! -L $root$path && $found && $old == "$new" ]]; then
             add_problem "$path: $(describe_attributes "$@")"
+            if [[ $is_copy ]]; then new_headers[$path]=1; fi
         fi
-    elif [[ $process && $path -nt $old_record_file && ${effect_of[$path]} == @(reload|restart) ]]; then
+    elif [[ $process && ! $is_copy && $path -nt $old_record_file && ${effect_of[$path]} == @(reload|restart) ]]; then
         # The file is right again, but it was written after the last run.
         add_drift "$service may have read an edited $path"
         note_effect_of_change "${effect_of[$path]}" "$path"
@@ -230,13 +242,13 @@ compare_service() {
     fi
     if is_service_moving; then raise_required_action restart; fi
     for name in start stop pid log; do
-        if [[ ${installed[${name}_command]-} != "${conf[${name}_command]-}" ]]; then
+        if [[ ! $is_copy && ${installed[${name}_command]-} != "${conf[${name}_command]-}" ]]; then
             add_problem "its $name command changes"
         fi
     done
     # These hashes cover the settings that Consul and systemd read only at the start.
     for name in restart_hash unit_hash; do
-        if [[ ${installed[$name]-} != "${conf[$name]-}" ]]; then raise_required_action restart; fi
+        if [[ ! $is_copy && ${installed[$name]-} != "${conf[$name]-}" ]]; then raise_required_action restart; fi
     done
     if [[ $role != load_balancer ]]; then
         compare_running_binary

@@ -1,9 +1,10 @@
 # Collects the directories and files that the host must have, and fills the secrets into the files that need them.
 # The results are wanted_paths, and temporary files in work_dir. Nothing is installed here.
 #
-# Globals read: conf (install.conf), host_dir (the files to install), installed (the record of the last run),
-#   root (the path prefix of an image), config_dir, node, work_dir
-# Globals set: attributes_of (the wanted MODE UID GID), effect_of, kind_of, secrets, source_of, wanted_paths
+# Globals read: conf (install.conf), host_dir (the files to install), root (the path prefix of an image), config_dir,
+#   node, work_dir
+# Globals set: attributes_of (the wanted MODE UID GID), installed (the record of the last run), effect_of, kind_of,
+#   secrets, source_of, wanted_paths
 
 # Adds a path to wanted_paths, and describes it in four maps:
 #   kind_of        directory, parent (a directory that was created only to hold a file), file, secret_file,
@@ -23,9 +24,27 @@ add_wanted_path() {
     effect_of[$path]=$effect
 }
 
+# The record can name a wanted file through a link, such as /lib/a for /usr/lib/a. This gives it the wanted path, so
+# that the run doesn't remove the file as an old one.
+resolve_recorded_files() {
+    local effect old path lines='' wanted=${conf[file]-}$'\n'${conf[secret_file]-}$'\n'
+    [[ ${installed[file]-} ]] || return 0
+    if [[ $config_dir ]]; then wanted+="- - - - $config_dir/secrets.json"$'\n'; fi
+    while read -r effect old; do
+        if [[ $wanted != *" $old"$'\n'* ]]; then
+            while read -r _ _ _ _ path; do
+                if [[ ${path##*/} == "${old##*/}" && $root${path%/*} -ef $root${old%/*} ]]; then old=$path; fi
+            done <<<"$wanted"
+        fi
+        lines+="$effect $old"$'\n'
+    done <<<"${installed[file]}"
+    installed[file]=${lines%$'\n'}
+}
+
 # Adds the directories and files that install.conf lists, and the parent directories that earlier runs have created.
 add_wanted_files() {
     local kind mode owner group effect path
+    resolve_recorded_files
     while read -r mode owner group path; do
         # check_directories has given the shared ones the kind "foreign".
         if [[ $path && ! ${kind_of[$path]-} ]]; then
@@ -131,11 +150,11 @@ fill_in_app_tokens() {
         if [[ ${attributes_of[$path]} == '400 0 0' && ${conf[file]} != *"0400 root root none $path"* ]]; then
             report app_without_user "$name" "$node: the user of $name doesn't exist yet"
         fi
-        read_text "${source_of[$path]}" text
-        [[ $text == *@token@* ]] || continue
         read_text "$host_dir/secrets/app:$name" token
+        if [[ $token ]]; then secrets[app:$name]=${token%$'\n'}; fi
+        read_text "${source_of[$path]}" text
+        [[ $text == *@token@* ]] || continue # In an export, the file has its token already.
         [[ $token ]] || fail "$host_dir lacks the token of $name. $(describe_how_to_get_secrets)"
-        secrets[app:$name]=${token%$'\n'}
         source_of[$path]=$work_dir/app:$name:${path##*/}
         printf %s "${text//@token@/"${secrets[app:$name]}"}" >"${source_of[$path]}"
     done <<<"${conf[app_file]-}"

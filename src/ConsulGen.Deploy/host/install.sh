@@ -17,6 +17,7 @@
 #   halt         Prepare the agent to stop in the same way in a reboot. reboot also reboots the machine.
 #   heartbeats   With --porcelain: show for each TTL check whether it has had a heartbeat since the agent's start.
 #   ping         Ask the agent whether it reaches the servers, and they accept its token. If not, exit with 3.
+#                A load balancer must listen on its ports.
 #   proxies      Ask each Envoy whether it has its listeners, and reaches the agent. If not, exit with 3.
 #   log          Show the most important error that the service has logged in the last five minutes.
 #
@@ -73,6 +74,7 @@ source "${BASH_SOURCE[0]%/*}/directories.sh"
 source "${BASH_SOURCE[0]%/*}/ownership.sh"
 source "${BASH_SOURCE[0]%/*}/dnsmasq.sh"
 source "${BASH_SOURCE[0]%/*}/takeover.sh"
+source "${BASH_SOURCE[0]%/*}/copy.sh"
 source "${BASH_SOURCE[0]%/*}/compare.sh"
 source "${BASH_SOURCE[0]%/*}/output.sh"
 source "${BASH_SOURCE[0]%/*}/validate.sh"

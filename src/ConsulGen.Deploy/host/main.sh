@@ -19,6 +19,7 @@ main() {
     if [[ ${conf[is_export]-} && $subcommand == @(check|apply|firewall) ]]; then
         read_settings "$host_dir/export.conf" export_conf
         verify_export
+        delete_leftover_management_token
     elif restarts_only_when_safe; then
         fail '--restart-when-safe needs the output of: consulgen export' 2
     fi

@@ -1,7 +1,7 @@
 # Keeps the user's files that ours replace, such as a package's own, and restores them when ours are removed.
 # The copies are in the directory "originals" of state_dir, under their full paths.
 #
-# Globals read: conf (install.conf), root (the path prefix of an image), config_dir, is_takeover, kind_of,
+# Globals read: conf (install.conf), root (the path prefix of an image), config_dir, is_copy, is_takeover, kind_of,
 #   old_record_file, record_file, state_dir, subcommand, wanted_paths
 
 # Succeeds if the record of another host on this machine lists the file too.
@@ -19,6 +19,7 @@ is_shared_with_other_host() {
 # Prints the user's files that ConsulGen starts to manage in this run.
 list_originals() {
     local path
+    [[ ! $is_copy ]] || return 0
     for path in "${wanted_paths[@]}"; do
         [[ ${kind_of[$path]} == @(file|secret_file|generated) && (-f $root$path || -L $root$path) ]] || continue
         if is_installed_file "$path" || [[ -e $state_dir/originals$path ]]; then continue; fi

@@ -3,8 +3,8 @@
 #
 # Globals read: conf (install.conf), installed (the record of the last run),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image), changed_directories,
-#   changed_files, config_dir, data_dir, has_service_manager, is_takeover, kind_of, node, old_data_dir, service,
-#   service_manager, source_of, state_dir, undo_notes, unit, wanted_paths, work_dir
+#   changed_files, config_dir, data_dir, has_service_manager, is_copy, is_takeover, kind_of, node, old_data_dir,
+#   service, service_manager, source_of, state_dir, undo_notes, unit, wanted_paths, work_dir
 # Globals set: old_service, old_service_manager, removed_files
 
 # After the rollback of a first installation, notes that our own agent has left the data. A retry is then no takeover.
@@ -196,7 +196,8 @@ report_known_members() {
 archive_old_files() {
     local path old_files=() archive=$STATE_DIR/$unit.before.tar candidates=("${changed_files[@]}")
     local is_later_run=${installed[node]-}
-    if [[ $is_later_run && ! -e $root$archive ]]; then return 0; fi # The host never had files of the user.
+    # The host never had files of the user.
+    if [[ $is_copy || ($is_later_run && ! -e $root$archive) ]]; then return 0; fi
     if [[ $is_takeover || $is_later_run ]]; then candidates=("${wanted_paths[@]}"); fi
     for path in "${candidates[@]}" "${removed_files[@]}"; do
         if [[ ${kind_of[$path]-} == @(link|directory|parent) ]]; then continue; fi

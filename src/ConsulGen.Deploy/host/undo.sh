@@ -20,7 +20,7 @@
 # Globals read: conf (install.conf), installed (the record of the last run), option (the command line),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image),
 #   stale_units (the units to restart), changed_directories, changed_files, changes_owner, data_dir, has_saved_tokens,
-#   has_service_manager, healthy_before, interrupts_proxy, is_occupied, is_takeover, kind_of, old_data_dir,
+#   has_service_manager, healthy_before, interrupts_proxy, is_copy, is_occupied, is_takeover, kind_of, old_data_dir,
 #   old_record_file, old_service, old_service_manager, planned_action, previous_owner, record_file, removed_files,
 #   running_version, service, service_manager, state_dir, undo_archive, unit, wanted_paths, work_dir
 # Globals set: changed_checks, has_saved_undo, holds_restart_lock
@@ -65,11 +65,13 @@ print_undo_notes() {
     printf '%s\n' "new_service=$service" "new_service_manager=$service_manager" "new_data_dir=$data_dir"
     printf '%s\n' "process=$process" "version=${running_version:-${installed[version]-}}" "record=$old_record_file"
     printf '%s\n' "admit=${option[admit]-}" "keyring=${option[keyring]}"
-    if [[ ! ${installed[node]-} && ! $is_takeover && ! $is_occupied ]]; then echo is_first=1; fi
+    if [[ ! ${installed[node]-}$is_takeover$is_occupied && ! ($is_copy && $process) ]]; then echo is_first=1; fi
     if [[ $has_service_manager && ! $process && $old_service_manager == systemd ]]; then
         if systemctl is-enabled "$old_service" &>/dev/null; then echo is_enabled=1; fi
     fi
-    print_setting new_unit "$(subtract_units "$(list_units conf)" "$(list_units installed)")"
+    if [[ ! $is_copy || ! $process ]]; then
+        print_setting new_unit "$(subtract_units "$(list_units conf)" "$(list_units installed)")"
+    fi
     while read -r name _; do
         if [[ $name && ${stale_units[$name]-} ]]; then echo "old_unit=$name"; fi
     done <<<"${installed[extra_unit]-}"

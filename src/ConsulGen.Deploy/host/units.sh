@@ -8,7 +8,7 @@
 #
 # Globals read: installed (the record of the last run), option (the command line),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image), has_service_manager,
-#   old_service, old_service_manager, service, service_manager, state_dir, unit
+#   is_copy, old_service, old_service_manager, service, service_manager, state_dir, unit
 # Globals set: conf (install.conf), stale_units (the units to restart), changed_files
 
 failed_unit='' # the unit that restart_shared_units couldn't start again
@@ -225,7 +225,7 @@ list_running_dependents() {
 compare_units() {
     local names=() name kind key value loaded
     local -A state=()
-    [[ $has_service_manager && ${installed[node]-} ]] || return 0
+    [[ $has_service_manager && ${installed[node]-}$is_copy ]] || return 0
     if [[ $service_manager != @(supervisor|commands) ]]; then names=("$service.service"); fi
     while read -r name kind; do
         if [[ $name && $kind != oneshot && ! ${stale_units[$name]-} ]]; then names+=("$name"); fi

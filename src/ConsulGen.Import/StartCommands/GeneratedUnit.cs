@@ -70,7 +70,7 @@ internal sealed class GeneratedUnit
             var unit = BundleBuilder.PlacedFiles(agent, topology).Single(file => file.Directives is not null);
             samples[agent.Name] = IniFile
                 .Parse(unit.Content.Text)
-                .Directives.Where(line => line.Section is not ("Unit" or "Install"))
+                .Directives.Where(line => line.Section is not ("Unit" or "Install") && !StartGuards.IsGuard(line))
                 .Select(line => line.Setting!.Value)
                 .ToLookup(setting => setting.Key, setting => setting.Value);
         }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
@@ -138,6 +139,7 @@ internal static partial class UnitReader
         from file in files
         from line in IniFile.Parse(file).Directives
         where line.Section == section && line.Setting is not null
+        where !IsOfBundle(file) || !StartGuards.IsGuard(line)
         select line;
 
     /// <summary>Whether systemd adds the values of a repeated directive.</summary>

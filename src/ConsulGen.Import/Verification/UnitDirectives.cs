@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 
 namespace ConsulGen.Import;
@@ -12,7 +13,7 @@ internal static class UnitDirectives
         var isProgram = text.Contains("[program:", StringComparison.Ordinal);
         foreach (var line in IniFile.Parse(text, indented: isProgram).Directives)
         {
-            if (line.Section is "Unit" or "Install" || line.Setting is not { } setting)
+            if (line.Section is "Unit" or "Install" || StartGuards.IsGuard(line) || line.Setting is not { } setting)
                 continue;
             var (key, value) = setting;
             // In supervisor's files, a comment starts with a space and a semicolon.

@@ -126,7 +126,8 @@ internal static class FileDifference
             return [];
         var ofApps = host is Agent agent ? AppFile.ListFor(agent, topology).Where(file => file.IsOwn) : [];
         var privateFiles = host.CustomFiles.Concat(other?.CustomFiles ?? []).Where(file => file.IsPrivate);
-        HashSet<string> hidden = [.. ofApps.Select(own => own.File.Path), .. privateFiles.Select(own => own.Path)];
+        var paths = ofApps.Select(own => own.File.Path).Concat(privateFiles.Select(own => own.Path));
+        var hidden = paths.Select(host.ResolveLinks).ToHashSet();
         return BundleBuilder
             .PlacedFiles(host, topology)
             .Select(file => hidden.Contains(file.Path) ? file with { Content = new Content("") } : file)

@@ -1,3 +1,5 @@
+using System.Runtime.Versioning;
+
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>The lab's <c>own-tools.sh</c> installs an export on real machines.</summary>
@@ -57,6 +59,63 @@ public sealed class ExportTests : IDisposable
         Assert.True(File.Exists(_directory["export/s1/install.conf"]));
         var list = File.ReadAllText(_directory["export/s1/export.conf"]);
         Assert.DoesNotContain("management.token", list, StringComparison.Ordinal);
+    }
+
+    [ConditionalFact(Needs.Unix)]
+    [UnsupportedOSPlatform("windows")]
+    public void rootfs_has_the_secrets_and_the_modes_of_a_host()
+    {
+        CreateSecrets();
+        Assert.Equal(0, Export("--new-cluster").ExitCode);
+
+        const string Config = "export/s1/rootfs/etc/consul.d";
+        var secrets = File.ReadAllText(_directory[$"{Config}/secrets.json"]);
+        Assert.Contains($"\"encrypt\": \"{Show("gossip.key")}\"", secrets, StringComparison.Ordinal);
+        Assert.DoesNotContain('@', secrets);
+        var first = File.ReadAllText(_directory[$"{Config}/initial-management.json"]);
+        Assert.Contains(Show("management.token"), first, StringComparison.Ordinal);
+        string[] paths =
+        [
+            "export/s1",
+            "export/s1/rootfs",
+            "export/s1/rootfs/etc",
+            "export/s1/rootfs/etc/systemd/system/consul.service",
+            $"{Config}/secrets.json",
+            $"{Config}/tls/agent-key.pem",
+        ];
+        var modes = paths.Select(path => Convert.ToString((int)File.GetUnixFileMode(_directory[path]), 8));
+        Assert.Equal(["700", "755", "755", "644", "600", "600"], modes);
+    }
+
+    [Fact]
+    public void an_outdated_bundle_stops_the_export()
+    {
+        string[] bundles = ["--bundles", _directory["bundles"]];
+        CreateSecrets();
+        Assert.Equal(0, Tool.Run("build", _directory["prod.yml"], "-o", _directory["bundles"]).ExitCode);
+        _directory.Write("prod.yml", Text.Replace("port: 80", "port: 81", StringComparison.Ordinal));
+
+        AssertRefused(1, "Run: consulgen build", bundles);
+        Assert.False(Directory.Exists(_directory["export"]));
+
+        _directory.Write("prod.yml", Text);
+        AssertCompared(true, Export(bundles));
+        Directory.Delete(_directory["bundles"], recursive: true);
+        AssertCompared(false, Export(bundles));
+
+        static void AssertCompared(bool expected, ProgramResult ran) =>
+            Assert.Equal((0, expected), (ran.ExitCode, !ran.Error.Contains("no bundle", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void a_secret_that_only_the_host_has_needs_install_sh()
+    {
+        const string OnHost = "secrets: { a: { file: /etc/a } }\nagent: { node_meta: { a: { secret: a } } }\n";
+        _directory.Write("prod.yml", OnHost + Text);
+        CreateSecrets();
+
+        Assert.Contains("Use install.sh there", Export().Error, StringComparison.Ordinal);
+        Assert.False(File.Exists(_directory["export/s1/rootfs/etc/consul.d/secrets.json"]));
     }
 
     [Fact]
@@ -139,7 +198,7 @@ public sealed class ExportTests : IDisposable
     {
         var inventory = _directory.Write(
             "prod.yml",
-            Text + "deploy: { hosts: external, api: 'https://10.0.0.1:8501' }"
+            Text + "deploy: { hosts: external, api: 'https://consul.example.org' }"
         );
         var result = Tool.Run(command, inventory, "-o", _directory["output"]);
         Assert.Equal(2, result.ExitCode);

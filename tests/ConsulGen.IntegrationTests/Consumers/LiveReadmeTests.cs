@@ -27,7 +27,7 @@ public sealed class LiveReadmeTests
             inventory,
             $"""
             {Prepare}
-            {Block(readme, "Deploy").TrimEnd()} --yes --new-cluster
+            {Block(readme, "Deploy with ConsulGen").TrimEnd()} --yes --new-cluster
             add_host prometheus 10.255.0.1
             on prometheus 'groupadd --system prometheus'
             {(readme.Contains("## Prometheus", StringComparison.Ordinal) ? Block(readme, "Prometheus") : "")}
@@ -38,6 +38,47 @@ public sealed class LiveReadmeTests
 
         var agents = Inputs.Compile(inventory).Topology!.Agents.Length;
         CheckMembers(readme, agents, output[output.LastIndexOf("== verify", StringComparison.Ordinal)..]);
+    }
+
+    [ConditionalTheory(Needs.Lab, "rsync", "git", "dig", "script")]
+    [ConsulSince("1.7.3", "ha-lb")]
+    [ConsulSince("1.7.3", "init")]
+    [Trait("Category", "Deployment")]
+    public void a_copy_starts_a_cluster(string version, string name) => FollowReadme(version, name, "rsync");
+
+    [ConditionalTheory(Needs.Lab, "rsync", "git", "dig", "script", "supervisord")]
+    [ConsulSince("1.7.3", "one-host", "rsync")]
+    [ConsulSince("1.7.3", "supervisor", "rsync")]
+    [ConsulSince("1.7.3", "two-agents", "rsync")]
+    [ConsulSince("1.7.3", "external", "rsync")]
+    [ConsulSince("1.7.3", "ha-lb", "ansible")]
+    [ConsulSince("1.7.3", "init", "ansible")]
+    [ConsulSince("1.7.3", "supervisor", "ansible")]
+    public void a_copy_starts_other_clusters(string version, string name, string tool) =>
+        FollowReadme(version, name, tool);
+
+    [ConditionalTheory(Needs.Lab, "rsync")]
+    [ConsulSince("1.7.3")]
+    public void no_copy_locks_a_machine(string version) => Lab.RunScenario("copies", version, name: "external");
+
+    private static void FollowReadme(string version, string name, string tool)
+    {
+        var directory = Repository.PathOf("tests/lab/scenarios");
+        var inventory = name switch
+        {
+            "init" => Initialize(),
+            "external" => File.ReadAllText($"{directory}/external.yml"),
+            _ => Lab.Example(name, version),
+        };
+        inventory = Regex.Replace(inventory, "version: [0-9.]+", "version: " + version);
+        Lab.Run(name, inventory, $"TOOL={tool} bash {Shell.Word($"{directory}/readme.sh")}");
+    }
+
+    private static string Initialize()
+    {
+        using var directory = new ScratchDirectory();
+        Assert.Equal(0, Tool.Run("init", directory["inventory.yml"]).ExitCode);
+        return File.ReadAllText(directory["inventory.yml"]);
     }
 
     /// <summary>Comments after the commands contain the expected output.</summary>

@@ -33,12 +33,48 @@ public sealed class InstallExportTests : SecretsFixture
     }
 
     [ConditionalFact(Needs.Time)]
-    public void a_file_of_an_earlier_export_is_ignored()
+    public void the_management_token_of_an_earlier_export_is_deleted()
     {
-        Scratch.Write("first/server1/management.token", Uuid);
+        const string Initial = "etc/consul.d/initial-management.json";
+        string[] paths = ["first/server1/management.token", $"first/server1/rootfs/{Initial}", $"image/{Initial}"];
+        foreach (var path in paths)
+            Scratch.Write(path, Uuid);
 
         Assert.Equal(0, Install("first").ExitCode);
-        Assert.False(File.Exists(Scratch["image/etc/consul.d/initial-management.json"]));
+        Assert.All(paths, path => Assert.False(File.Exists(Scratch[path])));
+    }
+
+    [ConditionalFact(Needs.Time)]
+    public void a_copy_of_rootfs_has_the_files_that_the_script_would_write()
+    {
+        Scratch.Write(InventoryFile, Inventory + "\napps: { vault: {} }\n");
+        Succeed(File.ReadAllText(Scratch[InventoryFile]));
+        Export("second");
+        Run.Program("cp", ["-R", Scratch["second/server1/rootfs/."], Scratch["image"]]);
+        Scratch.Write("image/opt/consul/serf/local.snapshot", "");
+
+        var report = Install("second", "--porcelain").Out.Split('\n');
+
+        Assert.Contains("copy yes", report);
+        Assert.DoesNotContain("takeover yes", report);
+        var state = Directory.GetFileSystemEntries(Scratch["image/var/lib/consulgen"]);
+        Assert.Equal("consul.state", Path.GetFileName(Assert.Single(state)));
+        Assert.Equal("", Run.Program("grep", ["-r", "@token@", Scratch["image"]]).Out);
+    }
+
+    [ConditionalFact(Needs.Time)]
+    public void a_file_that_was_recorded_through_a_link_stays()
+    {
+        const string Unit = "/systemd/system/consul.service";
+        Scratch.Write(InventoryFile, Edit(Inventory, "1.21.4", "1.21.4, unit_dir: /lib/systemd/system"));
+        Export("second");
+        Assert.Equal(0, Install("second").ExitCode);
+        Directory.CreateSymbolicLink(Scratch["image/lib"], "usr/lib");
+        var record = Scratch["image/var/lib/consulgen/consul.state"];
+        File.WriteAllText(record, Edit(File.ReadAllText(record), $" /usr/lib{Unit}", $" /lib{Unit}"));
+
+        Says("nothing to do", Install("second").Out);
+        Assert.True(File.Exists(Scratch[$"image/lib{Unit}"]));
     }
 
     [ConditionalFact(Needs.LinuxHost)]

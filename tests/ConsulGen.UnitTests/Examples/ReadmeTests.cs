@@ -33,7 +33,8 @@ public class ReadmeTests
                 "Files",
                 "What runs on the hosts",
                 "Deploy",
-                "Deploy with your own tools",
+                "Deploy with Ansible",
+                "Deploy with ConsulGen",
                 "Verify",
                 "Roll back",
             ],
@@ -162,7 +163,7 @@ public class ReadmeTests
         const string Closed = "a: { address: 10.0.0.1, agent: { ports: { http: -1 } } }";
         const string Open = "b: { address: 10.0.0.2 }, c: { address: 10.0.0.3 }";
         var text = Readme($"dc1: {{ servers: {{ hosts: {{ {Closed}, {Open} }} }} }}");
-        Assert.Contains("ssh root@10.0.0.2 '\n  consul members", text, StringComparison.Ordinal);
+        Assert.Contains("ssh root@10.0.0.2 'set -e\n  consul members", text, StringComparison.Ordinal);
     }
 
     private static string Readme(string datacenters, string others = "") =>

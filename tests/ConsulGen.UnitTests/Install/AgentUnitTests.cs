@@ -43,6 +43,7 @@ public sealed class AgentUnitTests
             """;
         var bundle = Inputs.Built(Inputs.Compile(inventory));
         var unit = bundle.Text("hosts/dc1/s1/rootfs/etc/systemd/system/consul.service");
-        return [.. unit.Split('\n').Select(line => line.Split('=', 2)).Where(p => p[0] == key).Select(p => p[1])];
+        var lines = IniFile.Parse(unit).Find("Service", key).Where(line => !StartGuards.IsGuard(line));
+        return [.. lines.Select(line => line.Setting!.Value.Value)];
     }
 }

@@ -6,7 +6,7 @@ guide=${BASH_SOURCE[0]%/*}/../../../docs/own-tools.md
 hosts=(server1 server2 server3 web1 web2)
 output=$HOME/printed # The guide has its bundle in ~/output.
 
-follow_guide() { succeeds bash -e -c "$(print_block sh 1; print_block sh "$1")"; } # NUMBER of a block
+follow_guide() { succeeds bash -e -c "$(print_block sh 3; print_block sh "$1")"; } # NUMBER of a block
 
 count_keys() {
     api server1 operator/keyring | grep -oP '"Keys":\{\K[^}]*' | tr , '\n' | cut -d '"' -f 2 | sort -u | wc -l
@@ -27,10 +27,10 @@ ln -s prod/management.token "$(mkdir -m 700 secrets && echo secrets)/management.
 for program in ansible-playbook ansible-vault; do ln -s /bin/false "bin/$program"; done
 
 title 'the first start'
-follow_guide 2
+follow_guide 4
 says "hasn't checked the hosts' files" 'web2: reaches the servers'
 on server1 'test -e /etc/consul.d/initial-management.json'
-follow_guide 3
+follow_guide 5
 on server1 '! grep -rqF -f - /etc/consul.d consulgen' <secrets/management.token
 eventually consulgen status prod.yml
 succeeds consulgen status prod.yml
@@ -49,7 +49,7 @@ succeeds consulgen apply prod.yml --yes --adopt token:dc1.web1.agent
 title 'a service with its token'
 before=$(processes "${hosts[@]}")
 edit '/^    clients:/a\      services: { web: { port: 80, check: { http: "http://${address}/", interval: 1s } } }'
-follow_guide 4
+follow_guide 6
 eventually is_passing web
 on web1 CONSUL_HTTP_SSL=true consulgen/install.sh ping # The caller's variables change nothing.
 [[ $(processes "${hosts[@]}") == "$before" ]]
@@ -58,7 +58,7 @@ title 'a setting that needs a restart'
 start_writer web1
 edit '/^gossip:/i agent: { ports: { dns: 8601 } }'
 leader=$(leader web1)
-follow_guide 4
+follow_guide 6
 [[ $(grep -oP '^server\d(?=: reaches)' "$output" | tail -n 1) == "$leader" ]]
 consul snapshot inspect before.snap >/dev/null
 for host in "${hosts[@]}"; do api "$host" agent/self | grep '"DNSPort":8601' >/dev/null; done
@@ -66,12 +66,12 @@ check_writes server1
 
 title 'a new gossip key'
 old=$(<secrets/prod/gossip.key)
-rotate_only=$(print_block sh 5 | head -n 2)
+rotate_only=$(print_block sh 7 | head -n 2)
 succeeds bash -e -c "$rotate_only"
 says 'may have an old value of gossip.key' hosts-have-new-secrets
 [[ $(count_keys) == 2 ]]
 fails 'may have an old value' consulgen status prod.yml
-succeeds bash -e -c "$(print_block sh 1; print_block sh 5 | tail -n +3)"
+succeeds bash -e -c "$(print_block sh 3; print_block sh 7 | tail -n +3)"
 never_says Pending
 [[ $(count_keys) == 1 && $(api server1 operator/keyring) != *"$old"* ]]
 
@@ -97,7 +97,7 @@ edit '/web2:/d'
 succeeds consulgen apply prod.yml --yes --prune web2
 says 'Consul still runs on web2'
 on web2 consulgen/install.sh ping
-follow_guide 6
+follow_guide 8
 [[ ! -e export/web2 && $(api server1 catalog/nodes) != *web2* && $(api server1 acl/tokens) != *web2* ]]
 
 title "the server at deploy.api is replaced by the plan's commands"
@@ -110,11 +110,11 @@ edit 's/10.0.0.1:8501/10.0.0.2:8501/'
 consulgen plan deployed.yml prod.yml | sed -n '/^Apply/,$s/^  //p' | sed 's/apply prod.yml/& --yes/' >commands
 add_host server4 10.0.0.4
 on server4 "install -m 755 /dev/stdin /usr/local/bin/consul-$version" <"consul/$version/consul"
-succeeds bash -e -c "$(print_block sh 1; sed '/^#/,$d' commands; echo install_host server4)"
+succeeds bash -e -c "$(print_block sh 3; sed '/^#/,$d' commands; echo install_host server4)"
 eventually on server4 consulgen/install.sh ping
 eventually has_voters 4
 on server1 'consulgen/install.sh ping && consulgen/install.sh remove'
-succeeds bash -e -c "$(print_block sh 1); install_host server2; install_host server3; install_host web1"
+succeeds bash -e -c "$(print_block sh 3); install_host server2; install_host server3; install_host web1"
 succeeds bash -e -c "$(sed '1,/^#/d' commands)"
 has_voters 3
 [[ $(api server2 catalog/nodes) != *server1* && $(api server2 acl/tokens) != *server1* ]]

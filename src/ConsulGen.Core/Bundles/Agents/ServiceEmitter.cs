@@ -8,6 +8,9 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Writes a file for each service.</summary>
 internal sealed class ServiceEmitter : IAgentEmitter
 {
+    /// <summary>The start of each file's name.</summary>
+    public const string Prefix = "service-";
+
     public FileKind Kind => FileKind.Agent;
 
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
@@ -26,7 +29,7 @@ internal sealed class ServiceEmitter : IAgentEmitter
             // Some file systems ignore case, so add hyphens if two IDs differ only in case.
             while (!names.Add(name))
                 name += "-";
-            var path = $"{agent.Install.ConfigDir}/service-{name}.{(json ? "json" : "hcl")}";
+            var path = $"{agent.Install.ConfigDir}/{Prefix}{name}.{(json ? "json" : "hcl")}";
             yield return new HostFile(path, new Content(text), "0640", "root", agent.Install.Group)
             {
                 Effect = FileEffect.Reload,

@@ -21,6 +21,7 @@ internal sealed class SystemdEmitter : IAgentEmitter, ICachedEmitter
         Systemd.Override(unit, agent.Systemd);
         var assignments = agent.Variables.Select(variable => Systemd.Assignment(variable.Name, variable.Text));
         Systemd.Override(unit, MapValue.Nest(["Service", "Environment"], ListValue.From(assignments)));
+        StartGuards.AddToUnit(unit, agent);
         var path = $"{agent.Install.UnitDir}/{agent.Install.Unit}.service";
         return [HostFile.CreateUnit(path, unit)];
     }
@@ -82,6 +83,12 @@ internal sealed class SystemdModel(Agent agent) : ITemplateModel
 
     /// <inheritdoc cref="Bundles.ApiWait.CreateCommand"/>
     public string? ApiWait => Bundles.ApiWait.CreateCommand(agent);
+
+    /// <summary>
+    /// Whether a stop ends the agent with the exit code 1, as it does unless the agent leaves the cluster
+    /// (command/agent/agent.go). False for a pool, whose machines are replaced instead.
+    /// </summary>
+    public bool FailsWhenStopped => agent.Pool is null && !StopBehavior.FromAgent(agent).Leaves;
 
     public string StopSeconds { get; } = ServiceTimes.Stop;
 

@@ -4,8 +4,9 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>
-/// What <c>install.sh</c> needs on a host: the host's files of the bundle, and its own secrets. The engine's
-/// <c>pack_host</c> sends the same files, except for <c>export.conf</c>, which <c>host/export.sh</c> describes.
+/// The host's files of the bundle with its own secrets, for a copy of <c>rootfs</c> and for <c>install.sh</c>. The
+/// engine's <c>pack_host</c> sends the same files, except for <see cref="FinishedFiles"/> and <c>export.conf</c>, which
+/// <c>host/export.sh</c> describes.
 /// </summary>
 /// <param name="installScript"><c>install.sh</c>, which each host gets.</param>
 public sealed class HostExport(Topology topology, BundleFile installScript)
@@ -27,34 +28,49 @@ public sealed class HostExport(Topology topology, BundleFile installScript)
     public string DirectoryOf(Host host) =>
         _hostsByName[host.Name].Skip(1).Any() ? $"{host.Name}.{host.Datacenter}" : host.Name;
 
-    /// <summary>The files of a host with <see cref="Host.IsDeployed"/>, below <see cref="DirectoryOf"/>.</summary>
+    /// <summary>Whether only install.sh can finish the host's files, because one needs a secret of the host.</summary>
+    public bool NeedsInstallScript(Host host) =>
+        host is Agent agent && FinishedFiles.NeedsSecretOfHost(agent, topology);
+
+    /// <summary>The secrets of a host with <see cref="Host.IsDeployed"/>, by their paths in its directory.</summary>
     /// <param name="findSecret">Finds a reference in the secrets of the host's cluster.</param>
-    /// <param name="clusterId">The ID of those secrets. Null if the cluster has none.</param>
     /// <param name="isNewCluster">Whether servers get the management token, which their first leader creates.</param>
-    public ExportedHost ListFiles(
+    public Dictionary<string, ExportedSecret> ListSecrets(
         Host host,
         Func<SecretReference, ExportedSecret> findSecret,
-        Guid? clusterId,
         bool isNewCluster
     )
     {
-        var secrets = topology
-            .RequiredSecrets.For(host)
-            .DistinctBy(InstallConf.PathOf)
-            .ToDictionary(InstallConf.PathOf, copy => findSecret(copy.Reference));
-        List<BundleFile> files = [.. ListPublicFiles(host), DescribeSecrets(host, clusterId, secrets.Values)];
+        var secrets = new Dictionary<string, ExportedSecret>();
+        foreach (var copy in topology.RequiredSecrets.For(host))
+            secrets.TryAdd(InstallConf.PathOf(host, copy), findSecret(copy.Reference));
         var takesToken = isNewCluster && host is Agent agent && topology.RequiredSecrets.TakesManagementToken(agent);
         if (takesToken && topology.RequiredSecrets.ClusterOf(host).ManagementToken is { } token)
             secrets[SecretFiles.ManagementToken] = token.Literal is { } literal
                 ? new ExportedSecret(SecretReference.ManagementToken, Sha256: null, Lineage: []) { Literal = literal }
                 : findSecret(token.Reference!);
+        return secrets;
+    }
 
-        files.Add(DescribeExport(host, files, secrets));
+    /// <summary>All files of the host, below <see cref="DirectoryOf"/>.</summary>
+    /// <param name="clusterId">The ID of the secrets. Null if the cluster has none.</param>
+    /// <param name="secrets">The result of <see cref="ListSecrets"/>.</param>
+    /// <param name="values">For each of these paths, the secret's value and a line feed.</param>
+    public List<BundleFile> ListFiles(
+        Host host,
+        Guid? clusterId,
+        Dictionary<string, ExportedSecret> secrets,
+        Dictionary<string, Content> values
+    )
+    {
+        var own = secrets.Where(secret => secret.Key != SecretFiles.ManagementToken).Select(secret => secret.Value);
+        var files = ListPublicFiles(host).Append(DescribeSecrets(host, clusterId, own)).ToDictionary(file => file.Path);
+        var finished = host is Agent agent ? new FinishedFiles(agent, topology, values).List(files).ToList() : [];
+        List<BundleFile> all = [.. files.Values.ExceptBy(finished.Select(file => file.Path), file => file.Path)];
+        all.Add(DescribeExport(host, all, secrets, finished));
+        all.AddRange(values.Select(value => new BundleFile(value.Key, value.Value)).Concat(finished));
         var directory = DirectoryOf(host);
-        return new ExportedHost(
-            files.ConvertAll(file => file with { Path = $"{directory}/{file.Path}" }),
-            secrets.ToDictionary(secret => $"{directory}/{secret.Key}", secret => secret.Value)
-        );
+        return all.ConvertAll(file => file with { Path = $"{directory}/{file.Path}" });
     }
 
     private IEnumerable<BundleFile> ListPublicFiles(Host host)
@@ -80,7 +96,12 @@ public sealed class HostExport(Topology topology, BundleFile installScript)
         return new("secrets.conf", new Content(text));
     }
 
-    private BundleFile DescribeExport(Host host, List<BundleFile> files, Dictionary<string, ExportedSecret> secrets)
+    private BundleFile DescribeExport(
+        Host host,
+        List<BundleFile> files,
+        Dictionary<string, ExportedSecret> secrets,
+        List<BundleFile> finished
+    )
     {
         var text = new StringBuilder();
         foreach (var file in files)
@@ -92,6 +113,8 @@ public sealed class HostExport(Topology topology, BundleFile installScript)
                 text.Line(FormattableString.Invariant($"valid={start:s}Z {end:s}Z {secret.Reference}"));
         }
 
+        foreach (var file in finished)
+            text.Line($"secret={Content.HashOf(file.Content.Bytes.TrimEnd((byte)'\n'))} {file.Path}");
         if (host is Agent agent)
             AppendRestartSettings(text, agent);
         text.Line("is_complete=yes");
@@ -119,10 +142,6 @@ public sealed class HostExport(Topology topology, BundleFile installScript)
         }
     }
 }
-
-/// <summary>The directory of one host in an export.</summary>
-/// <param name="Secrets">By the path of the file that gets the value and a line feed.</param>
-public sealed record ExportedHost(List<BundleFile> PublicFiles, Dictionary<string, ExportedSecret> Secrets);
 
 /// <summary>A secret for an export, as the public index describes it.</summary>
 /// <param name="Sha256">Of the value without a line feed at its end. Null if someone could guess the value.</param>

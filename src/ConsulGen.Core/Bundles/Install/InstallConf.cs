@@ -66,23 +66,40 @@ internal static class InstallConf
             .RequiredFiles.Union(secrets.Where(s => s.Source == SecretSource.File).Select(s => s.Text))
             .Union(copies.Select(copy => copy.Path).OfType<string>())
             .Except([SiteUpstream.GetCaPath(agent)]);
-        foreach (var path in paths.Where(path => !files.Exists(f => f.Path == path)))
+        foreach (var path in paths.Where(path => !files.Exists(f => f.Path == agent.ResolveLinks(path))))
         {
             var (mode, group, isForApp) = AgentPaths.AccessOfSecret(agent, path, secrets.Exists(s => s.Text == path));
             var effect = isForApp ? "none" : "reload";
-            Set(text, "secret_file", $"{mode} root {group} {effect} {path}");
+            Set(text, "secret_file", $"{mode} root {group} {effect} {agent.ResolveLinks(path)}");
         }
 
         foreach (var secret in secrets)
-            Set(text, "secret", secret.Source == SecretSource.File ? $"{secret.Name} {secret.Text}" : secret.Name);
+        {
+            var path = secret.Source == SecretSource.File ? " " + agent.ResolveLinks(secret.Text) : "";
+            Set(text, "secret", secret.Name + path);
+        }
+
         foreach (var name in secretsTemplate.RestartNames)
             Set(text, "restart_secret", name);
-        AppendSources(text, copies);
+        AppendSources(text, agent, copies);
         return text;
     }
 
     /// <summary>Where <c>install.sh</c> finds a secret, below the host's directory.</summary>
-    public static string PathOf(SecretCopy copy) => copy.Path is null ? $"secrets/{copy.Name}" : $"rootfs{copy.Path}";
+    public static string PathOf(Host host, SecretCopy copy) =>
+        copy.Path is null ? $"secrets/{copy.Name}" : $"rootfs{host.ResolveLinks(copy.Path)}";
+
+    /// <summary>What the agent's version of Consul calls the first management token.</summary>
+    public static string GetInitialTokenKey(Agent agent) =>
+        KeySpellings.For("acl.tokens.initial_management", agent.Version)?.Path.Split('.')[^1] ?? "master";
+
+    /// <summary>The host's systemd units. The main one is the last, so that its firewall starts earlier.</summary>
+    public static List<string> ListUnits(Host host, List<HostFile> files)
+    {
+        var main = host is LoadBalancer balancer ? balancer.Kind.Unit : host.Unit;
+        var others = files.Select(file => file.ExtraUnit?.Name).OfType<string>();
+        return [.. (host is Agent { Install.Systemd: false } ? others : others.Append(main + ".service")).Distinct()];
+    }
 
     private static string DescribeProxy(App app, Agent agent, Topology topology)
     {
@@ -98,10 +115,7 @@ internal static class InstallConf
         if (agent is { IsServer: true, Acl.RecoveryToken: SecretValue recovery })
             Set(text, "recovery_token", topology.RequiredSecrets.Locate(agent, recovery)?.Reference?.Text);
         if (topology.RequiredSecrets.TakesManagementToken(agent))
-        {
-            var spelling = KeySpellings.For("acl.tokens.initial_management", agent.Version);
-            Set(text, "initial_token_key", spelling?.Path.Split('.')[^1] ?? "master");
-        }
+            Set(text, "initial_token_key", GetInitialTokenKey(agent));
     }
 
     /// <summary>For an image. Its machines create the agent's user, directories and secrets at boot.</summary>
@@ -127,15 +141,15 @@ internal static class InstallConf
         AppendFiles(text, balancer, topology, files);
         // Besides the CA of a site, the only secret of a load balancer is the password of keepalived.
         foreach (var copy in copies.Where(copy => copy.Reference != SecretReference.Ca))
-            Set(text, "secret_file", $"0600 root root {ExtraUnit.Keepalived.Name} {copy.Path}");
-        AppendSources(text, copies);
+            Set(text, "secret_file", $"0600 root root {ExtraUnit.Keepalived.Name} {balancer.ResolveLinks(copy.Path!)}");
+        AppendSources(text, balancer, copies);
         return text;
     }
 
-    private static void AppendSources(StringBuilder text, IReadOnlyList<SecretCopy> copies)
+    private static void AppendSources(StringBuilder text, Host host, IReadOnlyList<SecretCopy> copies)
     {
         foreach (var copy in copies)
-            Set(text, "source", $"{copy.Reference} {PathOf(copy)}");
+            Set(text, "source", $"{copy.Reference} {PathOf(host, copy)}");
     }
 
     private static StringBuilder AppendHead(Host host, Topology topology, string role, string manager, string unit)
@@ -163,6 +177,8 @@ internal static class InstallConf
 
         foreach (var (name, kind) in files.Select(f => f.ExtraUnit).OfType<ExtraUnit>().Distinct())
             Set(text, "extra_unit", $"{name} {kind.ToString().ToLowerInvariant()}");
+        if (host.Pool is null && ListUnits(host, files) is [_, ..] units)
+            Set(text, "units", string.Join(' ', units));
         foreach (var (name, value) in HostRequirements.List(host, files).Concat(ProxyConf.List(host, topology, files)))
             Set(text, name, value);
         if (host.Firewall is not { Tool: var tool })
@@ -194,7 +210,7 @@ internal static class InstallConf
             Set(Installation, "install", install.Method.ToWord());
             foreach (var checksum in install.Checksums)
                 Set(Installation, "sha256", $"{checksum.Architecture} {checksum.Sha256}");
-            Set(Installation, "config_dir", install.ConfigDir);
+            Set(Installation, "config_dir", agent.ResolveLinks(install.ConfigDir));
             foreach (var name in agent.Services.Where(s => !s.IsManaged).Select(s => s.Name).Distinct())
                 Set(Installation, "foreign_service", name.ReplaceLineEndings(" "));
             Set(Installation, "data_dir", agent.DataDirectory?.TrimEnd('/'));
@@ -203,12 +219,12 @@ internal static class InstallConf
             Set(Installation, "group", install.Group);
             Set(Encryption, "gossip_secret", (agent.Config["encrypt"] as SecretValue)?.Name);
             Set(Encryption, "gossip_key", agent.Config.Text("encrypt") is { Length: > 0 } key ? key : null);
-            Set(Encryption, "ca_file", TlsFiles.UsedBy(agent).Cas.FirstOrDefault());
+            Set(Encryption, "ca_file", TlsFiles.UsedBy(agent).Cas.Select(agent.ResolveLinks).FirstOrDefault());
             SetRpcTls(agent);
             foreach (var (name, value) in HostRequirements.ListSecuritySettings(agent))
                 Set(Encryption, name, value);
             foreach (var (path, mode, owner, group) in AgentPaths.Directories(agent).Where(d => d.Mode.Length > 0))
-                Set(Directories, "directory", $"{mode} {owner} {group} {path}");
+                Set(Directories, "directory", $"{mode} {owner} {group} {agent.ResolveLinks(path)}");
             foreach (var path in AgentPaths.WrittenFiles(agent))
                 Set(Directories, "agent_file", path);
             foreach (var (name, value) in HostRequirements.ListUnitNeeds(agent))
@@ -236,7 +252,8 @@ internal static class InstallConf
             if (tls.VerifyServerHostname is not null)
                 Set(Encryption, "rpc_server_name", $"server.{agent.Datacenter.ToLowerInvariant()}.{domain}");
 
-            string? FindFile(string key) => (tls.Find(TlsSettings.Rpc, key)?.Value as ScalarValue)?.Text;
+            string? FindFile(string key) =>
+                tls.Find(TlsSettings.Rpc, key)?.Value is ScalarValue path ? agent.ResolveLinks(path.Text) : null;
         }
     }
 }

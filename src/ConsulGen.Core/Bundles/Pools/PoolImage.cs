@@ -113,7 +113,7 @@ public sealed class PoolImage
             yield return (file, apps.GetValueOrDefault(file.Path) ?? MapValue.Empty);
         if (SecretsTemplate.For(_agent, _topology) is { Content: { } content, Names: var names })
             yield return (
-                new HostFile($"{_agent.Install.ConfigDir}/secrets.json", content, "0640", "root", _agent.Install.Group),
+                new HostFile(AgentPaths.SecretsFile(_agent), content, "0640", "root", _agent.Install.Group),
                 MapValue.InOrder(names.Select(name => ($"@{name}@", (Value)Text(name))))
             );
     }

@@ -69,6 +69,8 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
                     + "before that API is up, and can then lose configuration entries. This Unix socket answers "
                     + $"instead. It opens no port, and only `{user}` and root can use it."
             );
+        if (DirectoriesEmitter.IsRequired(agent))
+            yield return ($"{unit}-directories", "Runs as root before the agent. It creates its missing directories.");
         if (agent.Pool is not null)
             yield return ($"{unit}-boot", "Runs as root at boot. It fetches the secrets, and starts the agent.");
         if (agent.HasRejoinUnit)

@@ -80,6 +80,9 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
 
     public bool HasSecrets => !_secrets.IsEmpty;
 
+    /// <summary>Whether no agent starts without its secrets. A team's own service manager doesn't check.</summary>
+    public bool RequiresSecrets => HasSecrets && _managed.DistinctAgents.All(a => a.Install.ServiceCommands.IsEmpty);
+
     /// <summary>The directory of secrets.</summary>
     public string Secrets
     {
@@ -97,6 +100,20 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
     /// <summary>Whether the commands run in the parent of <c>inventories</c>.</summary>
     public bool IsBelowInventories => Inventory.Contains('/', StringComparison.Ordinal);
 
+    /// <summary>The users and groups that own files of the bundle, and that it doesn't create.</summary>
+    public IEnumerable<string> Accounts =>
+        (
+            from host in topology.DeployedHosts
+            let agent = host as Agent
+            let ofFiles = host.CustomFiles.SelectMany(file => new[] { file.Owner, file.Group })
+            let withPrivateFiles = agent?.Apps.Where(app => agent.Acl.IsOn || !app.OwnFiles.IsEmpty) ?? []
+            from name in ofFiles.Concat(withPrivateFiles.Select(app => app.User))
+            where name != "root" && name != agent?.Install.User && name != agent?.Install.Group
+            select name
+        )
+            .Distinct()
+            .Order(StringComparer.Ordinal);
+
     public bool IsDeployable => topology.IsDeployable;
 
     /// <summary>Whether the bundle contains the playbook and <c>install.sh</c>.</summary>
@@ -107,6 +124,9 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
 
     /// <summary>Whether <c>consulgen apply</c> installs those hosts.</summary>
     public bool HasSshHosts => topology.SshHosts.Any();
+
+    /// <summary>Null if a copy of <c>rootfs</c> can't deploy the hosts.</summary>
+    public CopySteps? Copy { get; } = CopySteps.IsPossible(topology) ? new(topology) : null;
 
     /// <summary>Where <c>install.sh</c> looks for Consul.</summary>
     public IEnumerable<string> Binaries =>

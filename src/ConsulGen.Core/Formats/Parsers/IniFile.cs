@@ -65,8 +65,17 @@ public sealed class IniFile
             _lines.InsertRange(position >= 0 ? position : FindOrAddEnd(section), replacements);
     }
 
-    /// <summary>Inserts a line before one of the file's <see cref="Directives"/>.</summary>
-    public void InsertBefore(IniLine directive, IniLine line) => _lines.Insert(_lines.IndexOf(directive), line);
+    /// <summary>Inserts lines before one of the file's <see cref="Directives"/>, and before its comment.</summary>
+    public void InsertBefore(IniLine directive, params IEnumerable<IniLine> lines)
+    {
+        var position = _lines.IndexOf(directive);
+        while (position > 0 && _lines[position - 1] is { Kind: IniLineKind.Comment, Text.Length: > 0 })
+            position--;
+        _lines.InsertRange(position, lines);
+    }
+
+    /// <summary>Adds lines after the last directive of a section. A missing section is added at the end.</summary>
+    public void Append(string section, IEnumerable<IniLine> lines) => _lines.InsertRange(FindOrAddEnd(section), lines);
 
     /// <summary>Removes the heading, the directives and the comments of a section.</summary>
     public void RemoveSection(string section) => _lines.RemoveAll(line => line.Section == section);

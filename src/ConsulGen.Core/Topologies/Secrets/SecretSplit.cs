@@ -21,6 +21,14 @@ internal static class SecretSplit
         return Merge.Maps(hidden, MapValue.Derived(("services", new ListValue([.. before, .. secretServices]))));
     }
 
+    /// <summary>Whether the agent gets a <c>secrets.json</c>. It doesn't for values that the inventory has.</summary>
+    public static bool HasSecretsFile(Agent agent) =>
+        (agent.Config.HoldsSecret || HasSecretService(agent))
+        && (
+            agent.Secrets.Values.All(secret => secret.Source != SecretSource.Literal)
+            || SecretValue.NamesIn(SecretsOf(agent)).Any(name => agent.Secrets[name].Source != SecretSource.Literal)
+        );
+
     public static bool HasSecretService(Agent agent) => agent.Services.Any(s => s.Definition.HoldsSecret);
 
     /// <summary>Replaces secrets whose value is in the inventory, because these are in the bundle anyway.</summary>

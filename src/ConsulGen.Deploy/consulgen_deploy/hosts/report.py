@@ -46,6 +46,7 @@ class Report:
     running_version: str  # Empty if Consul doesn't run.
     is_installed: bool  # ConsulGen has installed this host.
     is_takeover: bool  # An agent has data here, but ConsulGen didn't install it.
+    is_copy: bool  # Another tool has installed all files and secrets of the bundle, and the agent runs with no others.
     occupant: str  # the record ID of another agent that is installed under the same unit
     known_members: Sequence[str]  # before a takeover: "NAME ADDRESS" for each member that the agent remembers
     has_data: bool
@@ -91,6 +92,12 @@ class Report:
     apps_without_user: Sequence[str]  # the applications whose system user doesn't exist yet
     old_files_archive: str  # where a takeover has archived the original files
     moved_data: str  # where install.sh has moved the agent's data
+
+    @property
+    def has_bundle(self) -> bool:
+        """Whether the host has the bundle's files and secrets. It may also have the token of its first start."""
+        removed = [path for path in self.removed_files if not path.endswith("/initial-management.json")]
+        return self.is_copy or (self.is_installed and not self.changed_files and not removed)
 
     @property
     def registered_services(self) -> set[str]:
@@ -140,6 +147,7 @@ def parse_report(output: str) -> Report:
         running_version=get_last("running"),
         is_installed="installed" in values,
         is_takeover="takeover" in values,
+        is_copy="copy" in values,
         occupant=get_last("occupant"),
         known_members=values.get("knows", []),
         has_data="has_data" in values,

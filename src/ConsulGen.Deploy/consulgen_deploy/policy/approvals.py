@@ -99,16 +99,13 @@ def require_approvals(facts: Facts) -> None:
 
 
 def is_inventory_unknown(facts: Facts, datacenter: str) -> bool:
-    """Whether ConsulGen has deployed the datacenter before, and no longer knows with which inventory."""
+    """Whether the datacenter has run before, and neither a record nor its hosts' files show with which inventory."""
     if facts.state[datacenter].sources or is_new_datacenter(facts, datacenter) or is_takeover(facts, datacenter):
         return False
-    hosts = [host for host in facts.compared_hosts if host.datacenter == datacenter]
-    has_agents = any(
-        facts.observed.reports[host.key].has_data or facts.observed.reports[host.key].is_installed for host in hosts
-    )
-    has_servers = any(
-        facts.observed.inspections[host.key].has_data for host in facts.list_reachable_servers(datacenter)
-    )
+    reports = {host: facts.observed.reports[host.key] for host in facts.compared_hosts if host.datacenter == datacenter}
+    has_agents = any((report.has_data or report.is_installed) and not report.has_bundle for report in reports.values())
+    uncompared = [host for host in facts.list_reachable_servers(datacenter) if host not in reports]
+    has_servers = any(facts.observed.inspections[host.key].has_data for host in uncompared)
     # A policy or role that exists and isn't foreign was written by an earlier run.
     status = facts.observed.datacenters.get(datacenter)
     changes = status.list_changes("policy", "role") if status else []

@@ -40,6 +40,10 @@ def find_repair(facts: Facts, host: Host) -> Action:
     record = facts.state.find_record(host)
     if (agent and agent.error) or (record and record.must_restart):
         return Action.RESTART
+    # The agent has started before the tokens of its proxies existed, so it sends them no updates.
+    settings = facts.bundle.settings_of(host)
+    if report.is_copy and report.running_version and settings.proxies and settings.agent_token:
+        return Action.RESTART
     # The files are right, but the agent runs with other security settings, from a file that somebody has since removed.
     has_right_files = report.action is Action.NONE and not report.unrepairable
     if agent and agent.security and agent.security != host.security and has_right_files:

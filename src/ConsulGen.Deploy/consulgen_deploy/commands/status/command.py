@@ -1,8 +1,13 @@
-"""The command `status`. It asks only the servers and the proxies, changes nothing, and works without a leader."""
+"""The command `status`. It changes nothing, and works without a leader.
+
+It asks only the servers and the proxies, unless the team's own tools have started the cluster, and no run has recorded
+its hosts yet.
+"""
 
 from __future__ import annotations
 
 import datetime
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ...consul.keyring import read_keyring
@@ -11,12 +16,14 @@ from ...model.errors import ApiError, DeployError, count
 from ...objects.acl import AclObjects
 from ...objects.peerings import Peerings
 from ...objects.records import compare_and_record
+from ...phases.hosts.installing import read_report
 from ...phases.inspection.agents import observe_agents
 from ...phases.inspection.federation import observe_settled_federation
 from ...phases.inspection.object_status import create_scope
 from ...phases.servers.replicas import CATCH_UP_SECONDS, read_missing_data
 from ...phases.state.kv_state import load_kv_state
 from ...policy.tokens import describe_token_error
+from ...run.connections import select_successes
 from ...run.run import Run
 from .catalog_status import read_lasting_mismatches, read_silent_peerings
 from .formatting import create_status_json, format_status, list_status_notes
@@ -40,6 +47,7 @@ def show_status(run: Run) -> None:
     datacenters = [observe_health(run, name) for name in run.selection.datacenters]
     for cluster in run.contract.clusters:
         observe_settled_federation(run, cluster)
+    observe_unrecorded_hosts(run, [health.name for health in datacenters if health.answers.has_state])
     proxies = read_all_proxies(run.connections)
 
     problems = find_status_problems(run.facts, datacenters, proxies, datetime.datetime.now(datetime.timezone.utc))
@@ -49,6 +57,17 @@ def show_status(run: Run) -> None:
     run.result.data = create_status_json(run.facts, datacenters)
     run.result.lines += format_status(run.result.data)
     run.result.summary = f"{count(len(set(problems)), 'problem')}." if problems else "healthy."
+
+
+def observe_unrecorded_hosts(run: Run, datacenters: Sequence[str]) -> None:
+    """Compares the hosts of these datacenters with the bundle, if the deployment state has none of them."""
+    unrecorded = [name for name in datacenters if not run.state[name].hosts and name not in run.observed.lost_states]
+    hosts = [host for host in run.selection.hosts if host.datacenter in unrecorded]
+    if hosts:
+        outcomes = run.connections.for_each(
+            hosts, lambda host: read_report(run.connections, host, admitted=[]), counted_as="compared"
+        )
+        run.observe(run.observed.with_reports({host.key: one for host, one in select_successes(outcomes).items()}))
 
 
 def observe_health(run: Run, datacenter: str) -> DatacenterHealth:

@@ -6,6 +6,7 @@ import datetime
 from collections.abc import Iterator, Mapping, Sequence
 
 from ...consul.members import FAILED, Members, describe_membership
+from ...hosts.report import Action
 from ...model.answer import Answer
 from ...model.contract import Host, Pool, name_hosts
 from ...model.errors import DeployError, Problem, Unreachable, list_names
@@ -233,10 +234,13 @@ def has_read_state(facts: Facts, health: DatacenterHealth) -> bool:
 
 
 def list_outdated_hosts(facts: Facts, datacenter: str) -> list[Host]:
-    """Returns the hosts whose last successful deployment had other files or secrets than the bundle."""
+    """Returns the hosts that had other files or secrets than the bundle, just now or at their last deployment."""
     outdated = []
     for host in facts.contract.hosts.values():
         record = facts.state.find_record(host)
+        report = facts.observed.reports.get(host.key)
+        if report and report.has_bundle and report.action not in (Action.START, Action.RESTART):
+            continue
         if host.datacenter == datacenter and (record is None or record.hash != compute_host_hash(facts, host)):
             outdated.append(host)
     return outdated
@@ -248,7 +252,8 @@ def find_undeployed_changes(facts: Facts, datacenter: str) -> Iterator[str]:
             yield f"This inventory isn't deployed to {datacenter}. Run: {facts.options.format_command('apply')}"
         return
     required = [host for host in list_outdated_hosts(facts, datacenter) if not host.optional]
-    if required and facts.state[datacenter].hosts:
+    some_have_bundle = any(host.datacenter == datacenter and host not in required for host in facts.compared_hosts)
+    if required and (facts.state[datacenter].hosts or some_have_bundle):
         yield f"The bundle has changes that aren't deployed to {name_hosts(required)}. Run `consulgen apply`."
     elif required:
         yield f"Nothing was deployed to {datacenter} yet, or no server has a record of it."

@@ -66,11 +66,19 @@ def record_tokens_and_restarts(run: Run, options: Mapping[Host, InstallOptions])
         if record is None:
             continue
         record = replace(record, tokens=sorted({*record.tokens, *list_token_accessors(run.facts, host)}))
-        if options[host].with_initial_token:
+        if options[host].with_initial_token or may_have_bootstrapped(run.facts, host, record):
             record = replace(record, initial_token=derive_accessor(find_management_token(run.facts, host.datacenter)))
         if needs_second_start(run.facts, host, options[host]):
             record = replace(record, must_restart=True)
         run.state.update_record(record)
+
+
+def may_have_bootstrapped(facts: Facts, host: Host, record: HostRecord) -> bool:
+    """Whether another tool may have started this server with the management token, from `export --new-cluster`."""
+    report = facts.observed.reports[host.key]
+    if record.hash or record.initial_token or not facts.bundle.settings_of(host).takes_initial_token:
+        return False
+    return report.is_copy or report.has_initial_token
 
 
 def needs_second_start(facts: Facts, host: Host, options: InstallOptions) -> bool:

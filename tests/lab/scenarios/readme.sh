@@ -1,0 +1,119 @@
+# shellcheck shell=bash source=common.sh
+# A team follows the README of a committed bundle, for any inventory. Its commands run as printed, on hosts that have
+# only Consul's binary and Debian's packages. With TOOL=ansible, the README's playbook replaces its loop.
+. "${BASH_SOURCE[0]%/*}/common.sh"
+
+print_section() { awk -v title="## $1" '/^## / { is_in = $0 == title } is_in' output/*/README.md; } # TITLE
+
+print_step() { guide=<(print_section "$1") print_block "$2" "$3"; } # TITLE LANGUAGE NUMBER
+
+read_setting() { sed -n "s/^$2=//p" "$1/install.conf"; } # DIRECTORY KEY
+
+on_host() { ssh "root@$(read_setting "$1" address)" "${@:2}"; } # DIRECTORY COMMAND
+
+list_agent_processes() { for host in "${agents[@]}"; do on_host "$host" 'pgrep -f "^[^ ]*consul agent"'; done; }
+
+verify() { bash -c "$(print_step Verify sh 1)" </dev/null; }
+
+is_complete() { verify &>"$output" && [[ $(grep -cE ' alive +(server|client) ' "$output") == "${#agents[@]}" ]]; }
+
+has_leader() { on_host "$server" "curl -fsm 5 $(read_setting "$server" api)/v1/status/leader" | grep -q :; }
+
+answers_dns() { # Without a token for DNS, the agent denies that it knows the name.
+    local status=NOERROR
+    if grep -q default_policy "$server/install.conf" && ! grep -qE 'tokens\.(dns|default)' "$server/install.conf"; then
+        status=NXDOMAIN
+    fi
+    on_host "$server" dig @127.0.0.1 -p 8600 consul.service.consul | grep "status: $status"
+}
+
+copy_with_ansible() {
+    local host
+    print_step 'Deploy with Ansible' yaml 1 >site.yml
+    for host in "${hosts[@]}"; do
+        echo "${host##*/} ansible_host=$(read_setting "$host" address) datacenter=$(read_setting "$host" datacenter)"
+    done >hosts.ini
+    ansible-playbook -i hosts.ini site.yml </dev/null
+}
+
+follow_step() { # COMMANDS
+    if [[ $1 == *rsync* && ${TOOL-} == ansible ]]; then
+        succeeds copy_with_ansible
+    elif [[ $1 == 'consulgen apply'* ]]; then
+        eventually has_leader
+        if grep -q '^initial_token_key' "$server/install.conf"; then fails 'consulgen apply' verify; fi
+        processes=$(list_agent_processes)
+        succeeds answer y bash -c "$1"
+        [[ $(list_agent_processes) == "$processes" ]]
+    else
+        succeeds bash -e -c "$1" </dev/null
+    fi
+}
+
+title 'a checkout that only its owner can read'
+mkdir "$HOME/repository" && cd "$HOME/repository"
+grep -vFx 'deploy: { vendor: true }' "$INVENTORY" >inventory.yml
+succeeds consulgen build inventory.yml
+git init -q && git add -A && git -c user.name=lab -c user.email=lab@example.org commit -qm 'Add the cluster'
+(umask 077 && git clone -q . ../checkout) && cd ../checkout
+chown -R 4242:4242 output
+hosts=(output/*/hosts/*/*) agents=()
+for host in "${hosts[@]}"; do
+    binary=$(read_setting "$host" binary)
+    [[ $binary ]] || continue
+    agents+=("$host")
+    on_host "$host" "install -D /dev/stdin $binary" <"$HOME/consul/$(read_setting "$host" version)/consul"
+done
+server=$(grep -lx role=server output/*/hosts/*/*/install.conf | sed -n '1s,/install.conf,,p')
+unit=$(read_setting "$server" unit) config_dir=$(read_setting "$server" config_dir)
+
+title 'the steps of the README'
+if ! grep -qs '^source=' output/*/hosts/*/*/install.conf; then [[ $(print_section Deploy) != *$'\nconsulgen '* ]]; fi
+for ((number = 1; ; number++)); do
+    step=$(print_step Deploy sh $number)
+    [[ $step ]] || break
+    follow_step "$step"
+done
+eventually is_complete
+eventually answers_dns
+for host in "${hosts[@]}"; do
+    [[ $(on_host "$host" 'stat -c "%a %U" / /etc /usr | sort -u; readlink /lib') == $'755 root\nusr/lib' ]]
+    on_host "$host" '! find /etc /opt /data -name "initial-management*" 2>/dev/null | grep .'
+done
+[[ ! -d export || ! $(find export -name '*management.*') || ! $(read_setting "$server" initial_token_key) ]]
+
+title 'all machines reboot'
+machines=$(find "$LAB/run" -name '*.pid' ! -name bastion.pid -printf '%f\n' | sed 's/.pid$//')
+for machine in $machines; do stop "$machine"; done
+for machine in $machines; do boot "$machine"; done
+for machine in $machines; do wait_for "$machine"; done
+WITHIN=180 eventually is_complete
+eventually answers_dns
+
+title 'status and apply accept the hosts'
+processes=$(list_agent_processes)
+eventually consulgen status inventory.yml
+succeeds consulgen apply inventory.yml --yes
+never_says 'restarted|Pending'
+[[ $(list_agent_processes) == "$processes" ]]
+if ! grep -q 'hosts: external' inventory.yml; then
+    succeeds consulgen apply inventory.yml --check
+    on_host "$server" '! ls /var/lib/consulgen | grep -e originals -e before'
+fi
+
+if [[ $(read_setting "$server" service_manager) == systemd ]]; then
+    title 'a stopped server has not failed, but one that cannot start has'
+    on_host "$server" "systemctl stop $unit && ! systemctl is-failed $unit" >"$output"
+    on_host "$server" "echo broken >$config_dir/broken.json && ! systemctl start $unit" &>"$output"
+    on_host "$server" "rm $config_dir/broken.json"
+    eventually is_complete
+    restart="! systemctl restart $unit && journalctl --sync && journalctl -b"
+else
+    restart="supervisorctl stop $unit; timeout 3 supervisorctl start $unit; supervisorctl tail $unit"
+fi
+if [[ -e $server/secrets.json ]]; then
+    title 'an agent does not start without its secrets'
+    on_host "$server" "mv $config_dir/secrets.json /root && { $restart; }" &>"$output"
+    says "$config_dir/secrets.json is missing"
+    on_host "$server" "! pgrep -f '^[^ ]*consul agent -config-dir=$config_dir'"
+fi
