@@ -2,7 +2,7 @@
 # builds it outside of releases.
 - id: consulgen-check
   name: check the Consul inventories and their bundles
-  description: For other inventories than inventory.yml and inventories/*.yml, name them in args.
+  description: For other inventories than inventory.yml and those below inventories/, name them in args.
   entry: packaging/ci/consulgen check --quiet
   language: script
   pass_filenames: false

@@ -24,7 +24,7 @@ public sealed class Fixer
     public static ImmutableArray<(SourceText Source, int Count)> Run(Compilation inventory)
     {
         var fixer = new Fixer();
-        var state = new State(inventory, []);
+        var state = FixCharacters(new State(inventory, []));
         for (var pass = 0; pass < YamlReader.MaxDepth; pass++)
         {
             var fixes = fixer.ListFixes(state);
@@ -38,6 +38,21 @@ public sealed class Fixer
         }
 
         return [.. state.Inventory.Files.Select(file => (file, state.Counts.GetValueOrDefault(file.Path)))];
+    }
+
+    /// <summary>Comes first, and whatever follows, because the errors behind wrong syntax are no new ones.</summary>
+    private static State FixCharacters(State state)
+    {
+        // A base is read only after the file that extends it.
+        for (var pass = 0; pass < YamlReader.MaxDepth; pass++)
+        {
+            var pasted = state.Inventory.Findings.Where(f => f is { Rule: PastedCharacters.Rule, Fix: not null });
+            if (!pasted.Any())
+                break;
+            state = ApplyFixes(state, [.. pasted.Select(finding => IdOf(finding.Fix!))]);
+        }
+
+        return state;
     }
 
     /// <summary>

@@ -43,6 +43,7 @@ public static class InventoryCompiler
         // 4. Check the deployment.
         AppTemplates.Check(topology, findings);
         AnsibleHabits.Report(root, input.AnsibleDirectories, files, findings);
+        AmbiguousValues.Report(root, findings);
         TodoComments.Report(parsed.YamlFiles, findings);
         ReportUnusedFiles(input, options, usedFiles, findings);
         InventoryOverlap.Report(topology, options.OtherClusters, findings);
@@ -82,30 +83,29 @@ public static class InventoryCompiler
     /// <summary>Lints an inventory that was put together from agents' files, and has their positions.</summary>
     /// <param name="root">The inventory, or null if no agent could be read.</param>
     /// <param name="findings">The findings from reading the files.</param>
-    /// <param name="skippedRules">The names of rules that don't apply.</param>
+    /// <param name="select">Drops the findings that don't apply to such files, and combines those of hosts.</param>
     public static Compilation CompileAgentFiles(
         YamlMapping? root,
         IReadOnlyCollection<SourceText> files,
         FindingBag findings,
-        IReadOnlySet<string> skippedRules,
+        Func<ImmutableArray<Finding>, ImmutableArray<Finding>> select,
         Profile profile
     )
     {
         var input = new InventoryFiles([.. files], "agents");
         var parsed = new Compilation(input, new CompileOptions { Profile = profile }, []) { FromAgentFiles = true };
         if (root is null)
-            return Abort(parsed, findings);
+            return Abort(parsed, findings, select);
         var inventory = ReadInventory(root, input, findings);
         var topology = ResolveTopology(inventory, files: null, findings);
         if (topology is null)
-            return Abort(parsed, findings);
+            return Abort(parsed, findings, select);
         Linter.Run(topology, findings);
         NewerConsul.SoftenFindings(topology, findings);
 
         var secrets = SecretFinder.Find(root);
         var reported = Linter
-            .Finish(findings, LintSettings.ForAgentFiles(profile), Suppressions.FromAgentFiles(files, findings))
-            .Where(f => !skippedRules.Contains(f.Rule))
+            .Finish(findings, LintSettings.ForAgentFiles(profile), Suppressions.FromAgentFiles(files, findings), select)
             .Select(f => HideSecrets(f, secrets) with { Fix = null });
         return parsed with { Findings = [.. reported], Inventory = inventory, Topology = topology, Secrets = secrets };
     }
@@ -168,7 +168,7 @@ public static class InventoryCompiler
                 "Nothing reads this file. Only the `.yml` and `.yaml` files directly in a directory are merged.",
                 file.Path.EndsWith(".json", StringComparison.Ordinal)
                     ? "Name it in `hosts_from`, or move it out of the directory."
-                    : "Move it beside the inventory's other files, or out of the directory."
+                    : "Move it beside the inventory's other files with such a name, or out of the directory."
             );
     }
 
@@ -192,10 +192,11 @@ public static class InventoryCompiler
             // Never fix a list of hosts: its text is masked, and another program writes it.
             var canFix = finding.Fix is { } fix
                 && parsed.YamlFiles.Contains(fix.Span.Source!)
-                && !parsed.IsInAnchor(fix.Span)
-                && !secrets.MayContainSecret(fix.Span, fix.Text);
+                && (finding.Rule == PastedCharacters.Rule || CanReplace(fix));
             yield return HideSecrets(finding, secrets) with { Fix = canFix ? finding.Fix : null };
         }
+
+        bool CanReplace(Fix fix) => !parsed.IsInAnchor(fix.Span) && !secrets.MayContainSecret(fix.Span, fix.Text);
     }
 
     private static Finding HideSecrets(Finding finding, SecretFinder secrets) =>
@@ -206,9 +207,13 @@ public static class InventoryCompiler
         };
 
     /// <summary>The result for an input that can't be resolved. If it is too large, only that is reported.</summary>
-    private static Compilation Abort(Compilation parsed, FindingBag findings)
+    private static Compilation Abort(
+        Compilation parsed,
+        FindingBag findings,
+        Func<ImmutableArray<Finding>, ImmutableArray<Finding>>? select = null
+    )
     {
-        var reported = Linter.Finish(findings, new LintSettings(parsed.Options.Profile), new Suppressions());
+        var reported = Linter.Finish(findings, new LintSettings(parsed.Options.Profile), new Suppressions(), select);
         var tooLarge = reported.FirstOrDefault(f => f.Rule == Limits.Rule);
         return parsed with { Findings = tooLarge is null ? reported : [tooLarge] };
     }

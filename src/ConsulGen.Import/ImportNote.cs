@@ -11,6 +11,8 @@ public sealed record ImportNote(Finding Finding, int Others)
     /// <summary>Further notes are only on standard error.</summary>
     private const int MaxInComment = 30;
 
+    private const int MaxNotes = 4 * Limits.Findings;
+
     private static readonly Comparer<Finding> FindingOrder = Comparer<Finding>.Create(Finding.Compare);
 
     /// <summary>The other files with the same message.</summary>
@@ -19,12 +21,13 @@ public sealed record ImportNote(Finding Finding, int Others)
     /// <summary>Makes one note of all findings that differ only in their position.</summary>
     public static ImmutableArray<ImportNote> FromFindings(FindingBag findings)
     {
-        var all = findings.Findings.ToList();
-        if (findings.FirstOmitted is { } omitted)
-            all.Add(TooManyNotes(omitted));
-        var notes = all.Select(f => f with { Severity = ImportRules.SeverityOf(f.Rule) })
+        var notes = findings
+            .Findings.Select(f => f with { Severity = ImportRules.SeverityOf(f.Rule) })
             .GroupBy(f => (f.Rule, f.Message, f.Help))
-            .Select(Combine);
+            .Select(Combine)
+            .ToList();
+        if ((notes.ElementAtOrDefault(MaxNotes)?.Finding ?? findings.FirstOmitted) is { } omitted)
+            notes = [.. notes.Take(MaxNotes), new ImportNote(TooManyNotes(omitted), 0)];
         return [.. notes.OrderBy(note => note.Finding, FindingOrder)];
     }
 
@@ -43,6 +46,7 @@ public sealed record ImportNote(Finding Finding, int Others)
         firstLeftOut with
         {
             Rule = ImportRules.Todo,
+            Severity = Severity.Warning,
             Message = "Import has too many notes, and left out the rest.",
             Help = "Import fewer files at a time.",
         };

@@ -70,11 +70,18 @@ public sealed class ImportResult
     /// </summary>
     /// <param name="files">In ordinal order of their paths.</param>
     /// <param name="version">For agents whose files don't show one.</param>
-    public static ImportResult FromFiles(IReadOnlyCollection<SourceText> files, ConsulVersion? version = null)
+    /// <param name="unread">A sentence about each file that couldn't be read. Each becomes a to-do.</param>
+    public static ImportResult FromFiles(
+        IReadOnlyCollection<SourceText> files,
+        ConsulVersion? version = null,
+        IEnumerable<string>? unread = null
+    )
     {
-        var findings = new FindingBag();
+        var findings = FindingBag.ForAgentFiles();
+        foreach (var reason in unread ?? [])
+            findings.Add(ImportRules.Todo, SourceSpan.None, reason, "If an agent reads it, add its settings.");
         // Git on Windows adds carriage returns, which would end a continued line.
-        files = [.. files.Select(f => new SourceText(f.Path, f.Text.Replace("\r\n", "\n", StringComparison.Ordinal)))];
+        files = [.. files.Select(f => f.WithText(f.Text.Replace("\r\n", "\n", StringComparison.Ordinal)))];
         var (collected, others) = CollectedHost.Read(files, findings);
         var found = FoundFiles.Read(others, findings);
         var reader = new HostReader(findings);

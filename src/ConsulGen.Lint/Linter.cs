@@ -22,7 +22,7 @@ public static class Linter
     {
         topology = topology.AsRegistered();
         var rules = RuleCatalog.Rules;
-        var found = rules.Select(_ => new FindingBag()).ToArray();
+        var found = rules.Select(_ => findings.CreateSibling()).ToArray();
         var indexes = Enumerable.Range(0, rules.Length);
         var keyRuleIndexes = indexes.Where(i => rules[i] is AgentKeyRule).ToList();
         // All rules for single keys share one walk over the keys. That walk takes longest, so it starts first.
@@ -63,7 +63,13 @@ public static class Linter
     }
 
     /// <summary>The visible findings with their severities, sorted, without duplicates.</summary>
-    public static ImmutableArray<Finding> Finish(FindingBag findings, LintSettings settings, Suppressions suppressions)
+    /// <param name="select">Drops or combines some of them. The limit for a report counts only what it returns.</param>
+    public static ImmutableArray<Finding> Finish(
+        FindingBag findings,
+        LintSettings settings,
+        Suppressions suppressions,
+        Func<ImmutableArray<Finding>, ImmutableArray<Finding>>? select = null
+    )
     {
         // A value of the wrong type also fails the checks of its content, but is only one mistake.
         var mistyped = findings.Findings.Where(f => f.Rule == WrongType).Select(f => f.Span).ToHashSet();
@@ -81,6 +87,7 @@ public static class Linter
                 .OrderBy(f => settings.Rules[f.Rule].IsAboutReleaseAge)
                 .ThenBy(f => f, Comparer<Finding>.Create(Compare)),
         ];
+        sorted = select?.Invoke(sorted) ?? sorted;
         var isComplete = sorted.Length <= Limits.Findings && findings.FirstOmitted is null;
         return isComplete ? sorted : Limit(sorted, findings.FirstOmitted);
 

@@ -297,6 +297,7 @@ public static class RuleCatalog
     /// <summary>The rules without a class. The code that reads and resolves the inventory reports them.</summary>
     private static readonly ImmutableArray<RuleDescriptor> ReaderRules =
     [
+        new("ambiguous-value") { IsNewError = true },
         new("ansible-feature"),
         new("config-syntax"),
         new("duplicate-key"),
@@ -322,6 +323,7 @@ public static class RuleCatalog
         new("nesting-too-deep"),
         new("not-an-inventory"),
         new("open-todo"),
+        new("pasted-character") { IsNewError = true },
         new("port-set-and-offset"),
         new("protective-file-left-out"),
         new("range-mismatch"),

@@ -31,9 +31,7 @@ internal sealed class Baseline
     {
         try
         {
-            using var document = JsonDocument.Parse(
-                Encoding.UTF8.GetString(InputFile.Read(path, MaxBytes)).TrimStart('\ufeff')
-            );
+            using var document = JsonDocument.Parse(InputFile.ReadText(path, MaxBytes).Text);
             var format = document.RootElement.GetProperty("format").GetInt32();
             if (format is < FormatWithMessages or > OwnFormat)
                 throw new InputException(
@@ -89,8 +87,9 @@ internal sealed class Baseline
         try
         {
             LinkPolicy.CheckToWrite(path);
-            using var file = new StreamWriter(path);
-            JsonText.Write(file, new JsonObject { ["format"] = OwnFormat, ["findings"] = findings });
+            using var text = new StringWriter();
+            JsonText.Write(text, new JsonObject { ["format"] = OwnFormat, ["findings"] = findings });
+            FileContent.WriteText(path, text.ToString());
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -85,7 +85,7 @@ internal static class AuditCommand
     }
 
     private static ObservedCluster Load(string path) =>
-        ObservedJson.Parse(InputFile.Read(path, MaxFileBytes))
+        ObservedJson.Parse(Encoding.UTF8.GetBytes(InputFile.ReadText(path, MaxFileBytes).Text))
         ?? throw new InputException(
             $"{path} is not a file from `audit --save` of this version of ConsulGen. To check a running cluster, set "
                 + "CONSUL_HTTP_ADDR and name no file."

@@ -58,8 +58,6 @@ internal static class BuildCommand
         // With --fail-on above error, the inventory can still have errors.
         if (BundleLocation.Build(compilation, path, options.Output) is not { } bundle)
             return ExitCode.GateFails;
-        if (options.Output.Length == 0)
-            throw new InputException("--output is empty. To write to this directory, use --output .");
 
         var secrets = new SecretsArguments(compilation.Topology!, path);
         if (!options.Force)

@@ -34,6 +34,12 @@ internal sealed class BundledInventories
         }
     }
 
+    /// <summary>Whether there is a bundle with this name, before or after the change.</summary>
+    public bool Has(string name) => _paths.ContainsKey(name);
+
+    /// <summary>Whether a bundle's manifest has this path for its inventory.</summary>
+    public bool Names(string path) => _paths.ContainsValue(path);
+
     /// <summary>The paths that exist, before or after the change.</summary>
     public IEnumerable<string> ListPaths() =>
         _paths.Values.Distinct().Where(path => IsUsualPath(path) && (Path.Exists(path) || _git?.Has(path) is true));
@@ -52,7 +58,7 @@ internal sealed class BundledInventories
     }
 
     private static string? ReadOldInventoryPath(string bundle, GitRevision git) =>
-        Manifest.Parse(git.ReadText(LocalPath.Join(bundle, Manifest.FileName))?.Text ?? "")?.Header.Inventory;
+        Manifest.Parse(git.Read(LocalPath.Join(bundle, Manifest.FileName))?.Text ?? "")?.Header.Inventory;
 
     private static GateProblem DescribeSkipped(string bundle) =>
         new(

@@ -1,6 +1,7 @@
 using CommandLine;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli.Commands;
 
@@ -14,8 +15,8 @@ internal sealed class CheckOptions : PlanningOptions
     [Value(
         0,
         MetaName = "INVENTORY",
-        HelpText = "Files, directories or patterns. Default: inventory.yml, 'inventories/*.yml', and those that the "
-            + "bundles name."
+        HelpText = "Files, directories or patterns. Default: inventory.yml, all inventories below inventories/, and "
+            + "those that the bundles name."
     )]
     public IEnumerable<string> Inventories { get; set; } = [];
 
@@ -64,7 +65,7 @@ internal static class CheckCommand
 
         var git = options.Base is { } revision ? new GitRevision(revision, options.Profile) : null;
         var bundled = options.Inventories.Any() ? null : new BundledInventories(options.Output, git);
-        var patterns = bundled is null ? [.. options.Inventories] : ListDefaultPatterns(git, bundled);
+        var patterns = bundled is null ? [.. options.Inventories] : ListDefaultPatterns(options, git, bundled, context);
         var gate = new Gate(options, git, context);
         var results = gate.Run(patterns);
         var result = new GateResult([.. results, .. bundled?.ListSkipped(results) ?? []]);
@@ -76,7 +77,12 @@ internal static class CheckCommand
 
     /// <summary>The usual places and those that bundles name, if they exist before or after the change.</summary>
     /// <exception cref="InputException">There is none.</exception>
-    private static List<string> ListDefaultPatterns(GitRevision? git, BundledInventories bundled)
+    private static List<string> ListDefaultPatterns(
+        CheckOptions options,
+        GitRevision? git,
+        BundledInventories bundled,
+        CliContext context
+    )
     {
         var patterns = new List<string>();
         var file = DiskSpelling.Correct(InventoryInput.DefaultPath);
@@ -86,11 +92,18 @@ internal static class CheckCommand
         var matches = git?.Expand(UsualPattern) ?? PathPattern.Expand(UsualPattern);
         if (matches is not [UsualPattern])
             patterns.Add(UsualPattern);
-        patterns.AddRange(bundled.ListPaths().Except([file, .. matches]));
+
+        var earlier = git is null ? [] : new InventorySearch(git, bundled, !options.NoBundle).Run([]);
+        var search = new InventorySearch(new WorkTree(context), bundled, !options.NoBundle);
+        var found = search.Run(earlier).Concat(earlier.Where(path => !Path.Exists(path)));
+        if (search.Skipped.Count > 0)
+            context.Note($"Not checked as inventories: {SafeText.Sanitize(HostNames.Short(search.Skipped))}");
+        patterns.AddRange(found.Concat(bundled.ListPaths()).Except([file, .. matches]));
         if (patterns.Count > 0)
             return patterns;
         throw new InputException(
-            $"This directory has no {file} and no {UsualPattern}. Name an inventory, or create one with: consulgen init"
+            $"This directory has no {file}, and no inventory in {Inventory.UsualDirectory}/. Name an inventory, or "
+                + "create one with: consulgen init"
         );
     }
 }

@@ -68,6 +68,9 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
             var result = context.Progress.Pause(() =>
                 ExternalProgram.Run(new ProcessStartInfo("ansible-playbook", arguments))
             );
+            // With 2 and 4, Ansible has tried each host, and the facts of those that have failed say so.
+            if (Directory.Exists(collected) && result.ExitCode is not (0 or 2 or 4))
+                throw new DeployException($"Ansible has stopped before it read all of {options.Hosts}.", result.Error);
             if (Directory.Exists(collected))
                 return use(ImportInput.FromDirectory(collected), directory.FullName);
             var details = AnsibleVersion.ExplainFailure("ansible-playbook", result.Error);

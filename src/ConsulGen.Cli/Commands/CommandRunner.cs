@@ -61,12 +61,12 @@ internal static class CommandRunner
         var launchers = candidates.Where(type => type.IsAssignableTo(typeof(IStartsAnsible)));
         var hasRest = args.Contains("--") && launchers.Any(type => ProgramUsage.Verb(type).Name == args[0]);
         var end = hasRest ? Array.IndexOf(args, "--") : args.Length;
-        var result = parser.ParseArguments(RepeatedOptions.JoinLists(args[..end]), candidates);
+        var words = candidates is [var command] ? OptionCheck.Normalize(args[..end], command) : args;
+        var result = parser.ParseArguments(words, candidates);
         if (result.Value is IStartsAnsible launcher)
             launcher.Rest = [.. args.Skip(end + 1)];
         if (result.Value is not CommandOptions options)
-            return ShowHelpOrUsageError(args, [.. result.Errors], context);
-        RepeatedOptions.RefuseConflicts(args, options);
+            return ShowHelpOrUsageError(words, [.. result.Errors], context);
         return Run(options, context);
     }
 

@@ -153,15 +153,15 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         old.Datacenters.IntersectBy(next.Datacenters.Select(d => d.Name), d => d.Name).Any();
 
     /// <summary>Reads a file of the work tree, with the line ends that it has in Git.</summary>
-    /// <returns>Null if the file is missing or too large, or outside of the inventory's repository.</returns>
+    /// <returns>Null if the file is missing, too large or no text, or outside of the inventory's repository.</returns>
     private static string? ReadText(string path, string inventory)
     {
         try
         {
             // A stranger's pull request can set the path.
             LinkPolicy.CheckBelow(LinkPolicy.RepositoryOf(inventory), path);
-            var bytes = InputFile.Read(path, MaxFileBytes, isLinkChecked: true);
-            return Encoding.UTF8.GetString(bytes).Replace("\r\n", "\n", StringComparison.Ordinal);
+            var file = InputFile.ReadText(path, MaxFileBytes, isLinkChecked: true);
+            return file.Text.Replace("\r\n", "\n", StringComparison.Ordinal);
         }
         catch (InputException)
         {

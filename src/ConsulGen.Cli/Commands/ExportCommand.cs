@@ -41,8 +41,6 @@ internal static class ExportCommand
 {
     public static int Run(ExportOptions options, CliContext context)
     {
-        if (options.Output is "" || options.Bundles is "" || options.Secrets is "" || options.VaultPasswordFile is "")
-            throw new InputException("--output, --bundles, --secrets or --vault-password-file is empty.");
         var inventory = InventoryCompiler.Compile(InventoryInput.Read(options.Inventory, context));
         if (inventory.Topology is not { } topology || inventory.HasErrors)
         {

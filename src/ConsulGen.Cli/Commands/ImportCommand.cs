@@ -74,7 +74,7 @@ internal static class ImportCommand
     /// <param name="collected">The directory of <c>--hosts</c>.</param>
     private static int Import(ImportOptions options, ImportInput input, string? collected, CliContext context)
     {
-        var import = ImportResult.FromFiles(input.Files);
+        var import = ImportResult.FromFiles(input.Files, unread: input.Unread.Values);
         if (import.Hosts == 0)
         {
             WriteNotes(import, input, context);
@@ -163,7 +163,7 @@ internal static class ImportCommand
         var text = new ValueText(compilation);
         var verification = ImportVerification.Run(import, topology, answers);
         var differences = verification.Differences;
-        List<string> gaps = [.. input.Unread, .. verification.Gaps];
+        List<string> gaps = [.. input.Unread.Values, .. verification.Gaps];
         var todos = compilation.Findings.Count(f => f.Rule == TodoComments.Rule);
         if (todos > 0)
             gaps.Insert(0, $"The inventory has {Quantity.Format(todos, "open to-do")}.");
@@ -203,8 +203,8 @@ internal static class ImportCommand
 
     private static void WriteNotes(ImportResult import, ImportInput input, CliContext context)
     {
-        foreach (var reason in input.Unread)
-            context.Error.WriteLine("consulgen: " + SafeText.Sanitize(reason));
+        if (input.Ignored.Count > 0)
+            context.Note($"Not imported, because Consul reads only .hcl and .json: {HostNames.Short(input.Ignored)}");
         foreach (var note in import.Notes)
         {
             // The line itself isn't printed, because it can contain a secret.
@@ -240,20 +240,10 @@ internal static class ImportCommand
         }
 
         LinkPolicy.Check(Path.GetDirectoryName(path) is { Length: > 0 } directory ? directory : ".");
-        try
-        {
-            using var file = new FileStream(path, FileMode.CreateNew);
-            file.Write(Encoding.UTF8.GetBytes(text));
-        }
-        catch (IOException) when (Path.Exists(path))
-        {
+        if (Path.Exists(path))
             throw new InputException(
                 $"{path} already exists. Use --force to overwrite it, or --verify to compare it with the files."
             );
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"Can't write {path}: {e.Message}");
-        }
+        FileContent.CreateAll((path, text));
     }
 }

@@ -168,20 +168,9 @@ internal static class InitCommand
     {
         if (files.Find(file => Path.Exists(file.Path)) is { } existing)
             throw new InputException($"{existing.Path} already exists. Nothing was written.");
-        foreach (var file in files)
-        {
-            try
-            {
-                Directory.CreateDirectory(InventoryInput.DirectoryOf(file.Path));
-                using var stream = new FileStream(file.Path, FileMode.CreateNew);
-                stream.Write(Encoding.UTF8.GetBytes(file.Text));
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                throw new InputException($"Can't write {file.Path}: {e.Message}");
-            }
-        }
-
+        var schema = EditorSchema.ListOutdated(files).Where(path => !File.Exists(path));
+        var texts = files.Select(file => (file.Path, file.Text));
+        FileContent.CreateAll([.. texts, .. schema.Select(path => (path, InventorySchema.FileText))]);
         EditorSchema.Update(files);
     }
 

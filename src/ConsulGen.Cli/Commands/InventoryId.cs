@@ -19,7 +19,7 @@ internal static class InventoryId
     /// <summary>Returns the ID of the inventory that an import replaces, or else a new one.</summary>
     public static string Choose(string? path)
     {
-        var old = File.Exists(path) ? YamlReader.Read(new(path, File.ReadAllText(path)), new FindingBag()) : null;
+        var old = File.Exists(path) ? YamlReader.Read(new(path, TextFile.Read(path)), new FindingBag()) : null;
         return old is YamlMapping root && InventoryIdentity.Read(root).Id is [_, ..] id ? id : Create();
     }
 }

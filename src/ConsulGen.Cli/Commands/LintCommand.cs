@@ -122,8 +122,8 @@ internal static class LintCommand
         if (release is null && options.ConsulVersion is not null)
             throw new InputException($"--consul-version needs three numbers, such as {ConsulVersion.Recommended}.");
         var input = ImportInput.From([path]);
-        if (input.Unread is [var reason, ..])
-            throw new InputException(reason);
+        if (input.Unread.Count > 0)
+            throw new InputException(string.Join(' ', input.Unread.Values.Take(10)));
         var import = ImportResult.FromFiles(input.Files, release);
         foreach (var (span, message) in SkippedInput.Find(import))
             context.Note($"{span.Path}:{span.Line}:{span.Column}: Not checked. {message}");

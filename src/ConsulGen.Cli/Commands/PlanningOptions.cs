@@ -41,9 +41,5 @@ internal abstract class PlanningOptions : CommandOptions
     {
         if (Today is { } today && !DateOnly.TryParseExact(today, "yyyy-MM-dd", out _))
             throw new InputException($"\"{today}\" is not a date such as 2027-01-31.");
-        if (Output.Length == 0)
-            throw new InputException("--output is empty. For bundles in this directory, use --output .");
-        if (Base is "")
-            throw new InputException("--base is empty. Name a commit or a branch, such as origin/main.");
     }
 }

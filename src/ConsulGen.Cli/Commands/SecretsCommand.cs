@@ -178,8 +178,6 @@ internal static class SecretsCommand
 
     private static void CheckOptions(SecretsOptions options)
     {
-        if (options.Output is "" || options.From is "" || options.VaultPasswordFile is "")
-            throw new InputException("--output, --from or --vault-password-file is empty.");
         bool[] modes =
         [
             options.NewCluster,

@@ -48,9 +48,6 @@ internal static class TransitionCommand
                     + Suggestion.DescribeChoices(options.Kind, [.. TransitionCatalog.All.Select(t => t.Name)])
             );
 
-        if (options.Output.Length == 0)
-            throw new InputException("--output is empty. Name a directory.");
-
         var (old, next) = InventoryPair.Compile(options.Old, options.New, context);
         if (old.Topology is null || next.Topology is null || next.HasErrors)
         {

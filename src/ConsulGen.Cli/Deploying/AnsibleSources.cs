@@ -70,13 +70,11 @@ internal sealed class AnsibleSources
         if (text == "")
             File.Delete(SumFile);
         else
-            File.WriteAllText(SumFile, text);
+            FileContent.WriteText(SumFile, text);
         return true;
     }
 
-    private string ReadSums() => ReadText(SumFile).ReplaceLineEndings("\n");
-
-    private static string ReadText(string path) => InputFile.Decode(path, InputFile.Read(path, Limits.Bytes));
+    private string ReadSums() => InputFile.ReadText(SumFile, Limits.Bytes).Text.ReplaceLineEndings("\n");
 
     /// <returns>Null if an export isn't committed yet, which makes it the newest change.</returns>
     private GitCommit? FindLastExport(GitRepository repository)

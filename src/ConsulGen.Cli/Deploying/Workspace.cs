@@ -137,7 +137,7 @@ internal sealed class Workspace : IDisposable
         foreach (var export in _exports)
         {
             LinkPolicy.CheckToWrite(export.Path);
-            File.WriteAllText(export.Path, export.Text);
+            FileContent.WriteText(export.Path, export.Text);
         }
 
         if (_bundleDiffers is not false)
@@ -176,8 +176,6 @@ internal sealed class Workspace : IDisposable
     {
         if (options.Inventory == "-")
             throw new InputException("This command can't read the inventory from standard input. Name its file.");
-        if (options.Output is "" || options.Secrets is "" || options.VaultPasswordFile is "")
-            throw new InputException("--output, --secrets or --vault-password-file is empty.");
         LinkPolicy.Check(options.Output);
         context.Progress.Begin("Checking the inventory");
         _ = Task.Run(BundleBuilder.LoadTemplates);
@@ -198,7 +196,8 @@ internal sealed class Workspace : IDisposable
 
     /// <summary>Whether the file has this text. Git can have converted its line ends.</summary>
     private static bool IsOnDisk(SourceText file) =>
-        File.Exists(file.Path) && File.ReadAllText(file.Path).ReplaceLineEndings() == file.Text.ReplaceLineEndings();
+        new FileInfo(file.Path) is { Exists: true, Length: <= Limits.Bytes }
+        && File.ReadAllText(file.Path).ReplaceLineEndings() == file.Text.ReplaceLineEndings();
 
     private void RequireOwnBundle() => Secrets.RequireOwnBundle(_options.Output, _context);
 

@@ -18,22 +18,27 @@ internal static class EditorSchema
     /// <returns>The paths that it has written.</returns>
     public static List<string> Update(IEnumerable<SourceText> files)
     {
-        var outdated = files
-            .Where(file => file.Text.Contains(Modeline, StringComparison.Ordinal))
-            .Select(file => LocalPath.Join(Path.GetDirectoryName(file.Location), FileName))
-            .Distinct()
-            .Where(IsMissingOrOld)
-            .ToList();
+        var outdated = ListOutdated(files);
         foreach (var path in outdated)
-            File.WriteAllText(path, InventorySchema.FileText);
+            FileContent.WriteText(path, InventorySchema.FileText);
         return outdated;
     }
 
+    /// <summary>The paths that <see cref="Update"/> would write.</summary>
+    public static List<string> ListOutdated(IEnumerable<SourceText> files) =>
+        [
+            .. files
+                .Where(file => file.Text.Contains(Modeline, StringComparison.Ordinal))
+                .Select(file => LocalPath.Join(Path.GetDirectoryName(file.Location), FileName))
+                .Distinct()
+                .Where(IsMissingOrOld),
+        ];
+
     private static bool IsMissingOrOld(string path)
     {
-        var kind = DiskEntry.Read(path).Kind;
-        if (kind != EntryKind.File)
-            return kind == EntryKind.None;
+        var entry = DiskEntry.Read(path);
+        if (entry is not { Kind: EntryKind.File, Length: > 0 and <= Limits.Bytes })
+            return entry.Kind == EntryKind.None;
         var text = File.ReadAllText(path).ReplaceLineEndings("\n");
         return text != InventorySchema.FileText && text.Contains(Title, StringComparison.Ordinal);
     }

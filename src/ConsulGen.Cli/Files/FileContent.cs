@@ -60,17 +60,47 @@ internal static class FileContent
         stream.Write(content);
     }
 
-    /// <summary>Replaces the text of a file in one step. Its mode, byte order mark and links stay.</summary>
+    /// <summary>Creates text files and their directories. If one fails, as on a full disk, it leaves none.</summary>
+    /// <exception cref="InputException">A file can't be written, or something has its path already.</exception>
+    public static void CreateAll(params IEnumerable<(string Path, string Text)> files)
+    {
+        var created = new List<string>();
+        foreach (var (path, text) in files)
+        {
+            try
+            {
+                Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+                using var stream = new FileStream(path, FileMode.CreateNew, FileAccess.Write, FileShare.Read, 0);
+                created.Add(path);
+                stream.Write(Encoding.UTF8.GetBytes(text));
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                created.ForEach(File.Delete);
+                throw new InputException($"Can't write {path}: {e.Message}");
+            }
+        }
+    }
+
+    /// <summary>Creates or replaces a text file. If that fails, the path stays as it was.</summary>
+    public static void WriteText(string path, string text)
+    {
+        if (File.Exists(path))
+            Replace(path, text);
+        else
+            CreateAll((path, text));
+    }
+
+    /// <summary>Replaces the text of a file in one step. Its mode, encoding, byte order mark and links stay.</summary>
     public static void Replace(string path, string text)
     {
         var file = File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)?.FullName ?? path;
-        if (HasByteOrderMark(file))
-            text = '\ufeff' + text;
+        var encoding = FindEncoding(file);
         var next = Path.Join(Path.GetDirectoryName(file), $".{Path.GetRandomFileName()}.consulgen");
         try
         {
             var mode = OperatingSystem.IsWindows() ? default : File.GetUnixFileMode(file);
-            Create(next, Encoding.UTF8.GetBytes(text), mode);
+            Create(next, [.. encoding.Preamble, .. encoding.GetBytes(text)], mode);
             File.Move(next, file, overwrite: true);
         }
         finally
@@ -79,12 +109,11 @@ internal static class FileContent
         }
     }
 
-    private static bool HasByteOrderMark(string path)
+    private static Encoding FindEncoding(string path)
     {
         // Opening the file for writing checks its permissions, which replacing it in the directory wouldn't.
-        using var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite);
-        var start = new byte[Encoding.UTF8.Preamble.Length];
-        file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
-        return Encoding.UTF8.Preamble.SequenceEqual(start);
+        using var reader = new StreamReader(new FileStream(path, FileMode.Open), new UTF8Encoding(false));
+        reader.Peek();
+        return reader.CurrentEncoding;
     }
 }

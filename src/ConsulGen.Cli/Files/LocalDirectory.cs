@@ -4,6 +4,9 @@ namespace ConsulGen.Cli;
 /// <param name="directory">As the user has typed it.</param>
 internal sealed class LocalDirectory(string directory) : IReadOnlyDirectory
 {
+    /// <summary>The index of 50,000 hosts with certificates has half of that.</summary>
+    private const int MaxFileBytes = 64 * 1024 * 1024;
+
     private readonly string _fullPath = Path.GetFullPath(directory);
     private readonly DiskSpelling _spelling = new();
 
@@ -26,7 +29,7 @@ internal sealed class LocalDirectory(string directory) : IReadOnlyDirectory
         if (!info.Exists)
             return null;
         // Devices and pipes have no length, and reading them might never end.
-        return info.Length == 0 ? "" : Encoding.UTF8.GetString(File.ReadAllBytes(info.FullName));
+        return info.Length == 0 ? "" : TextFile.Read(info.FullName, MaxFileBytes);
     }
 
     public IEnumerable<string> ListFiles() => ListNames(Directory.GetFiles);

@@ -36,14 +36,13 @@ internal sealed class TransitionFiles(string directory, string bundle)
         LinkPolicy.Check(directory);
         foreach (var (path, _) in files)
             LinkPolicy.CheckToWrite(path);
-        var differing = files.Where(f => File.Exists(f.Path) && File.ReadAllText(f.Path) != f.Text).Select(f => f.Path);
+        var differing = files.Where(f => File.Exists(f.Path) && TextFile.Read(f.Path) != f.Text).Select(f => f.Path);
         var other = differing.Concat(FindForeignFiles(written, files)).FirstOrDefault();
         if (other is not null)
             throw new InputException(
                 $"{other} already exists with other content. Remove it, or choose another directory."
             );
-        foreach (var (path, text) in files)
-            WriteFile(path, text);
+        FileContent.CreateAll(files.FindAll(file => !File.Exists(file.Path)));
         return written;
     }
 
@@ -90,18 +89,5 @@ internal sealed class TransitionFiles(string directory, string bundle)
             : throw new InputException(
                 $"{source.Path} has no name, so each phase would be another bundle. Add `name: \"{bundle}\"` to it."
             );
-    }
-
-    private static void WriteFile(string path, string text)
-    {
-        try
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName(path) ?? ".");
-            File.WriteAllText(path, text);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"Can't write {path}: {e.Message}");
-        }
     }
 }

@@ -97,14 +97,17 @@ internal static class ConsulEnvironment
     /// </remarks>
     private static string Read(string variable, string path)
     {
+        byte[] bytes;
         try
         {
-            return Encoding.UTF8.GetString(InputFile.Read(path, MaxFileBytes, isLinkChecked: true));
+            bytes = InputFile.Read(path, MaxFileBytes, isLinkChecked: true);
         }
         catch (InputException)
         {
             throw new InputException($"Can't read the file that {variable} names.");
         }
+
+        return TextFile.Decode($"The file that {variable} names", bytes);
     }
 
     private static X509Certificate2Collection ReadAuthorities(string? file, string? directory)

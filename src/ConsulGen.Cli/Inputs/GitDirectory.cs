@@ -42,7 +42,8 @@ internal sealed class GitDirectory(GitCommit commit, GitListing listing, string 
             if (commit.Read(copies.First(), remaining) is not { } bytes)
                 continue;
             remaining -= bytes.Length;
-            var text = Encoding.UTF8.GetString(bytes);
+            // Whatever a stranger has committed is shown as text.
+            var text = new StreamReader(new MemoryStream(bytes)).ReadToEnd();
             foreach (var copy in copies)
                 texts[copy.Path[prefix.Length..]] = text;
         }

@@ -8,7 +8,7 @@ namespace ConsulGen.Cli;
 /// <see cref="InputException"/> if Git can't answer, so that a missing file always means a new inventory.
 /// </summary>
 /// <param name="revision">See <see cref="BaseCommits"/>.</param>
-internal sealed class GitRevision(string revision, Profile profile = Profile.Default)
+internal sealed class GitRevision(string revision, Profile profile = Profile.Default) : IInventoryTree
 {
     private readonly Dictionary<GitRepository, BaseCommits> _commits = [];
     private readonly Dictionary<GitCommit, DirectoryAnswers<GitListing>> _listings = [];
@@ -35,7 +35,7 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
     public List<string> Expand(string pattern) => PathPattern.Expand(pattern, List);
 
     /// <summary>The text of a file in the commit. Null if it has no such file.</summary>
-    public SourceText? ReadText(string path) => ReadText(path, CommitOf(path));
+    public SourceText? Read(string path) => Read(path, CommitOf(path), InputKind.Yaml, new ReadBudget());
 
     /// <returns>Null if the commit has no such file or directory.</returns>
     public Compilation? Compile(string path) =>
@@ -49,18 +49,19 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
             return null;
         var isDirectory = found.Entry.Kind == GitKind.Directory;
         List<string> files = isDirectory ? [.. List(path).Order(StringComparer.Ordinal).Select(Below)] : [path];
-        var sources = InventoryInput.ReadParts(
-            path,
-            files.Where(file => !isDirectory || InventoryInput.IsPartOfDirectory(file)),
-            file => ReadText(file, commit)
-        );
+        var budget = new ReadBudget();
+        var sources = files
+            .Where(file => !isDirectory || InventoryInput.IsPartOfDirectory(file))
+            .Select(file => Read(file, commit, InputKind.Yaml, budget))
+            .OfType<SourceText>()
+            .ToList();
         if (sources.Count == 0)
             return null;
         var name = isDirectory
             ? Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
             : Path.GetFileNameWithoutExtension(path);
         var nested = isDirectory ? OpenDirectory(path, path)?.Paths ?? [] : [];
-        return new InventoryFiles(sources, name, (file, _) => ReadReferenced(file, commit))
+        return new InventoryFiles(sources, name, CreateReader(commit, budget))
         {
             ParentName = InventoryInput.FindParentName(path),
             UnmergedFiles = InventoryInput.UnmergedFilesAmong(path, nested),
@@ -120,31 +121,33 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
 
         // A quick test, which saves compiling unrelated YAML files. No build has read a file that can't be read here.
         bool MayBeInventory(string path) =>
-            ReadReferenced(path, commit).Text?.Text is { } text && Regex.IsMatch(text, "datacenters|extends");
+            CreateReader(commit, new ReadBudget())(path, null).Text?.Text is { } text
+            && Regex.IsMatch(text, "datacenters|extends");
     }
 
-    private FileResult ReadReferenced(string path, GitCommit commit)
-    {
-        try
+    private FileReader CreateReader(GitCommit commit, ReadBudget budget) =>
+        (path, directory) =>
         {
-            if (!commit.Covers(path))
-                return new FileResult(null, "It is outside of the repository.");
-            return ReadText(path, commit) is { } text ? new(text) : new(null, "The commit has no such file.");
-        }
-        catch (InputException e)
-        {
-            return new FileResult(null, e.Message);
-        }
-    }
+            try
+            {
+                if (!commit.Covers(path))
+                    return new FileResult(null, "It is outside of the repository.");
+                var text = Read(path, commit, ReadBudget.FindKind(path, directory), budget);
+                return text is null ? new FileResult(null, "The commit has no such file.") : new FileResult(text);
+            }
+            catch (InputException e)
+            {
+                return new FileResult(null, e.Message);
+            }
+        };
 
-    private SourceText? ReadText(string path, GitCommit commit)
+    private SourceText? Read(string path, GitCommit commit, InputKind kind, ReadBudget budget)
     {
         if (Find(path, commit) is not { Entry.Kind: GitKind.File } file)
             return null;
         var isHere = LinkPolicy.IsBelow(Path.GetFullPath(path), Path.GetFullPath("."));
         var name = "old/" + LocalPath.GetRelativePath(isHere ? "." : commit.Repository.Root, path);
-        var bytes = file.Commit.Read(file.Entry, Limits.Bytes) ?? throw InputFile.TooLarge(name, Limits.Bytes);
-        return new SourceText(name, InputFile.Decode(name, bytes)) { Location = path };
+        return TextFile.ToSource(name, budget.Read(name, kind, limit => file.Commit.Read(file.Entry, limit)), path);
     }
 
     private CommittedPath? Find(string path, GitCommit commit)

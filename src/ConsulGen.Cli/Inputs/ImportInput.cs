@@ -10,8 +10,8 @@ internal sealed class ImportInput
 {
     private const int MaxFiles = 200_000;
 
-    /// <summary>The limit for the text of all files together.</summary>
-    private const long MaxCharacters = 256L * 1024 * 1024;
+    /// <summary>The limit for all files together.</summary>
+    private const long MaxBytes = 256L * 1024 * 1024;
 
     private const int MaxBytesOfOtherFile = 64 * 1024;
 
@@ -21,21 +21,25 @@ internal sealed class ImportInput
     private static readonly string[] Endings = [".conf", ".env", ".hcl", ".ini", ".json", ".service"];
 
     private readonly List<SourceText> _files = [];
-    private readonly List<string> _unread = [];
+    private readonly OrderedDictionary<string, string> _unread = [];
+
+    /// <summary>The files to read, each with whether an argument names it. Their sizes are known before.</summary>
+    private readonly List<(string Path, bool IsNamed)> _waiting = [];
+
     private readonly List<string> _ignored = [];
 
     /// <summary>The full paths of the files and directories that were read. Arguments can overlap.</summary>
     private readonly HashSet<string> _visited = new(StringComparer.Ordinal);
 
-    private long _characters;
+    private long _bytes;
 
     private ImportInput() { }
 
     /// <summary>Each file once, with the path of the first argument that leads to it.</summary>
     public IReadOnlyList<SourceText> Files => _files;
 
-    /// <summary>Files in directories that were skipped, with the reason.</summary>
-    public IReadOnlyList<string> Unread => _unread;
+    /// <summary>The reason for each path in a directory that can't be read, as a sentence that names it.</summary>
+    public IReadOnlyDictionary<string, string> Unread => _unread;
 
     /// <summary>Files such as <c>web.json.new</c>, which are beside configuration files, and were not read.</summary>
     public IReadOnlyList<string> Ignored => _ignored;
@@ -50,9 +54,11 @@ internal sealed class ImportInput
             if (Directory.Exists(path))
                 input.AddDirectory(path, 0);
             else
-                input.Add(path);
+                input.Add(path, isNamed: true);
         }
 
+        foreach (var (path, isNamed) in input._waiting)
+            input.Read(path, isNamed);
         input._ignored.RemoveAll(path => input._visited.Contains(Path.GetFullPath(path)));
         return input;
     }
@@ -62,8 +68,11 @@ internal sealed class ImportInput
     {
         var input = From([directory]);
         for (var i = 0; i < input._files.Count; i++)
-            input._files[i] = new SourceText(input._files[i].Path[(directory.Length + 1)..], input._files[i].Text);
+            input._files[i] = Shorten(input._files[i]);
         return input;
+
+        SourceText Shorten(SourceText file) =>
+            new(file.Path[(directory.Length + 1)..], file.Text) { MarkedEncoding = file.MarkedEncoding };
     }
 
     private static string Clean(string path)
@@ -90,7 +99,7 @@ internal sealed class ImportInput
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            _unread.Add($"Can't read {directory}: {e.Message}");
+            _unread[directory] = $"Can't read {directory}: {e.Message}";
             return;
         }
 
@@ -105,13 +114,13 @@ internal sealed class ImportInput
         {
             var path = directory == "." ? entry.Name : $"{directory.TrimEnd('/')}/{entry.Name}";
             if (entry.LinkTarget is not null)
-                _unread.Add($"Skipped {path}, because it is a link. Name its target instead.");
+                _unread[path] = $"Skipped {path}, because it is a link. Name its target instead.";
             else if (entry is DirectoryInfo)
                 AddDirectory(path, depth + 1, isCollected);
             else if (isCollected || Endings.Contains(entry.Extension, StringComparer.OrdinalIgnoreCase))
-                AddFound(path);
+                Add(path, isNamed: false);
             else if (entry is FileInfo file && IsAboutAgents(path, file))
-                AddFound(path);
+                Add(path, isNamed: false);
             else if (entry.Extension is not (".crt" or ".key" or ".md" or ".pem") && hasConfigFiles)
                 _ignored.Add(path);
         }
@@ -129,41 +138,45 @@ internal sealed class ImportInput
     {
         if (file.Extension.ToLowerInvariant() is ".md" or ".adoc" or ".rst" or ".html" or ".log" or ".key" or ".pem")
             return false;
+        // Large files are no configuration, and neither are pipes.
+        if (file.Length > MaxBytesOfOtherFile || !InputFile.IsFile(path))
+            return false;
         try
         {
-            var text = InputFile.Decode(path, InputFile.Read(path, MaxBytesOfOtherFile));
-            return ImportResult.MentionsAgent(text) || $"{path} {text}".Contains("consul", StringComparison.Ordinal);
+            // Bytes that aren't UTF-8 don't hide the words. They are reported when the file is read.
+            var text = File.ReadAllText(path);
+            return !text.Contains('\0', StringComparison.Ordinal)
+                && (ImportResult.MentionsAgent(text) || $"{path} {text}".Contains("consul", StringComparison.Ordinal));
         }
-        catch (InputException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Binaries and large files are no configuration.
-            return false;
+            return file.Name.Contains("consul", StringComparison.Ordinal);
         }
     }
 
-    private void AddFound(string path)
+    private void Add(string path, bool isNamed)
     {
-        try
-        {
-            Add(path);
-        }
-        catch (InputException e)
-        {
-            _unread.Add(e.Message);
-        }
-
-        if (_files.Count > MaxFiles || _characters > MaxCharacters)
+        if (!_visited.Add(Path.GetFullPath(path)))
+            return;
+        _waiting.Add((path, isNamed));
+        // A file above its own limit isn't read at all.
+        if (new FileInfo(path) is { Exists: true, Length: <= Limits.Bytes and var length })
+            _bytes += length;
+        if (_waiting.Count > MaxFiles || _bytes > MaxBytes)
             throw new InputException(
-                $"More than {MaxFiles} files or {MaxCharacters / 1024 / 1024} MB. Name only the directories of agents."
+                $"More than {MaxFiles} files or {MaxBytes / 1024 / 1024} MB. Name only the directories of agents."
             );
     }
 
-    private void Add(string path)
+    private void Read(string path, bool isNamed)
     {
-        var source = new SourceText(path, InputFile.Decode(path, InputFile.Read(path, Limits.Bytes)));
-        if (!_visited.Add(Path.GetFullPath(path)))
-            return;
-        _files.Add(source);
-        _characters += source.Text.Length;
+        try
+        {
+            _files.Add(InputFile.ReadText(path, Limits.Bytes));
+        }
+        catch (InputException e) when (!isNamed)
+        {
+            _unread[path] = e.Message;
+        }
     }
 }

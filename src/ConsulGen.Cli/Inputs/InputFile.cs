@@ -14,14 +14,22 @@ internal static class InputFile
     /// <param name="isLinkChecked">Whether the caller has checked where links lead.</param>
     /// <exception cref="InputException">It can't be read, is not a file, is a link to another place, or is larger than
     /// the limit.</exception>
-    public static byte[] Read(string path, int maxBytes, bool isLinkChecked = false)
+    public static byte[] Read(string path, int maxBytes, bool isLinkChecked = false) =>
+        ReadUpTo(path, maxBytes, isLinkChecked) ?? throw TooLarge(path, maxBytes);
+
+    /// <summary>Like <see cref="Read"/>, for a file that must be text.</summary>
+    public static SourceText ReadText(string path, int maxBytes, bool isLinkChecked = false) =>
+        TextFile.ToSource(path, Read(path, maxBytes, isLinkChecked));
+
+    /// <summary>Like <see cref="Read"/>, but returns null for a file that is larger than the limit.</summary>
+    public static byte[]? ReadUpTo(string path, int maxBytes, bool isLinkChecked = false)
     {
         try
         {
             if (isLinkChecked || !Array.Exists(DescriptorPaths, h => path.StartsWith(h, StringComparison.Ordinal)))
                 CheckIsFile(path, isLinkChecked);
             using var stream = File.OpenRead(path);
-            return stream.ReadUpTo(maxBytes) ?? throw TooLarge(path, maxBytes);
+            return stream.ReadUpTo(maxBytes);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -39,22 +47,6 @@ internal static class InputFile
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new InputException($"Can't read {path}: {e.Message}");
-        }
-    }
-
-    /// <summary>Rejects invalid bytes, which would otherwise silently become U+FFFD.</summary>
-    /// <exception cref="InputException">The file isn't UTF-8.</exception>
-    public static string Decode(string path, byte[] bytes)
-    {
-        try
-        {
-            return new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(bytes);
-        }
-        catch (DecoderFallbackException e)
-        {
-            var before = new SourceText(path, Encoding.UTF8.GetString(bytes, 0, Math.Clamp(e.Index, 0, bytes.Length)));
-            var (line, column) = before.PositionOf(before.Text.Length);
-            throw new InputException($"{path}:{line}:{column}: This byte isn't UTF-8. Save the file as UTF-8.");
         }
     }
 

@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
@@ -8,36 +9,29 @@ namespace ConsulGen.Cli;
 /// Reads an <c>INVENTORY</c>: a file, a directory with <c>*.yml</c> and <c>*.yaml</c> files, or <c>-</c> for standard
 /// input.
 /// </summary>
-internal static class InventoryInput
+internal static partial class InventoryInput
 {
     /// <summary>Commands read it if no inventory is given.</summary>
     public const string DefaultPath = "inventory.yml";
 
     private const int MaxBytes = Limits.Bytes;
-    private const int MaxTemplateBytes = 1024 * 1024;
-
-    private static readonly EnumerationOptions NestedFiles = new()
-    {
-        AttributesToSkip = FileAttributes.Hidden | FileAttributes.ReparsePoint,
-        MaxRecursionDepth = 3,
-        RecurseSubdirectories = true,
-    };
 
     /// <exception cref="InputException">It can't be read.</exception>
     public static InventoryFiles Read(string path, CliContext context)
     {
         if (path.Length == 0)
             throw new InputException("The name of the inventory is empty.");
+        var budget = new ReadBudget();
         if (path == "-")
         {
             var typed = context.Progress.Pause(() => ReadStandardInput(context));
-            return new InventoryFiles([new SourceText("<stdin>", typed)], "inventory", Reader("."));
+            return new InventoryFiles([new SourceText("<stdin>", typed)], "inventory", Reader(".", budget));
         }
 
         if (Directory.Exists(path))
-            return FromDirectory(path, context);
+            return FromDirectory(path, budget, context);
         var name = Path.GetFileNameWithoutExtension(path);
-        return new InventoryFiles([ReadFile(path, MaxBytes)], name, Reader(DirectoryOf(path)))
+        return new InventoryFiles([ReadFile(path, InputKind.Yaml, budget)], name, Reader(DirectoryOf(path), budget))
         {
             ParentName = FindParentName(path),
         };
@@ -50,7 +44,7 @@ internal static class InventoryInput
         Path.GetExtension(file) is ".yml" or ".yaml" && !Path.GetFileName(file).StartsWith('.');
 
     /// <summary>
-    /// The JSON files of an inventory's directory, and the YAML files of its subdirectories, in ordinal order. They
+    /// The JSON files of an inventory's directory, and its YAML files that aren't merged, in ordinal order. They
     /// have no text, because it can contain secrets.
     /// </summary>
     /// <param name="paths">All files below the directory, relative to it.</param>
@@ -64,11 +58,16 @@ internal static class InventoryInput
         return
         [
             .. files
-                .Where(path => path.Contains('/') ? IsPartOfDirectory(path) : Path.GetExtension(path) == ".json")
+                .Where(IsUnmerged)
                 .Where(path => !RelativePath.ListParents(path).Any(bundles.Contains))
                 .Order(StringComparer.Ordinal)
                 .Select(path => new SourceText(LocalPath.Join(directory, path), "")),
         ];
+
+        static bool IsUnmerged(string path) =>
+            path.Contains('/')
+                ? YamlName().IsMatch(path)
+                : !IsPartOfDirectory(path) && (YamlName().IsMatch(path) || Path.GetExtension(path) == ".json");
 
         static bool IsForOtherTool(string name) =>
             name is ['.', ..] or "group_vars" or "host_vars" or EditorSchema.FileName;
@@ -83,24 +82,9 @@ internal static class InventoryInput
                 .Select(path => new SourceText(LocalPath.WithSlashes(path), "")),
         ];
 
-    /// <summary>Reads the files of an inventory, until they are too large together.</summary>
-    /// <param name="read">Returns null for a path that is no file.</param>
-    public static List<SourceText> ReadParts(string path, IEnumerable<string> files, Func<string, SourceText?> read)
-    {
-        var sources = new List<SourceText>();
-        var length = 0;
-        foreach (var source in files.Select(read).OfType<SourceText>())
-        {
-            length += source.Text.Length;
-            sources.Add(length <= MaxBytes ? source : throw InputFile.TooLarge(path, MaxBytes));
-        }
-
-        return sources;
-    }
-
     public static string? FindParentName(string path) => new DirectoryInfo(path).Parent?.Name;
 
-    private static InventoryFiles FromDirectory(string path, CliContext context)
+    private static InventoryFiles FromDirectory(string path, ReadBudget budget, CliContext context)
     {
         string[] files;
         LinkPolicy.Check(path);
@@ -125,11 +109,11 @@ internal static class InventoryInput
                         + "with an earlier revision in Git, use: consulgen plan --base REV INVENTORY"
                     : $"{path} has no *.yml or *.yaml files."
             );
-        var sources = ReadParts(path, inventories, file => ReadFile(file, MaxBytes));
+        var sources = inventories.ConvertAll(file => ReadFile(file, InputKind.Yaml, budget));
         var name = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
-        var nested = Directory.EnumerateFiles(path, "*", NestedFiles).Select(LocalPath.WithSlashes).Except(files);
+        var nested = ListNestedFiles(path).Select(LocalPath.WithSlashes).Except(files);
         var allFiles = visible.Concat(nested).Select(file => LocalPath.GetRelativePath(path, file));
-        return new InventoryFiles(sources, name, Reader(path))
+        return new InventoryFiles(sources, name, Reader(path, budget))
         {
             ParentName = FindParentName(path),
             UnmergedFiles = UnmergedFilesAmong(path, allFiles),
@@ -138,7 +122,7 @@ internal static class InventoryInput
     }
 
     /// <param name="home">The inventory's directory.</param>
-    private static FileReader Reader(string home) =>
+    private static FileReader Reader(string home, ReadBudget budget) =>
         (path, directory) =>
         {
             try
@@ -150,8 +134,8 @@ internal static class InventoryInput
                 var onDisk = DiskSpelling.Correct(path);
                 if (onDisk != path)
                     return new FileResult(null, $"It is spelled {onDisk}, and the case counts on Linux.");
-                var maxBytes = directory is null ? MaxBytes : MaxTemplateBytes;
-                return new FileResult(ReadFile(path, maxBytes, isLinkChecked: true));
+                var kind = ReadBudget.FindKind(path, directory);
+                return new FileResult(ReadFile(path, kind, budget, isLinkChecked: true));
             }
             catch (InputException e)
             {
@@ -159,8 +143,25 @@ internal static class InventoryInput
             }
         };
 
-    private static SourceText ReadFile(string path, int maxBytes, bool isLinkChecked = false) =>
-        new(path, InputFile.Decode(path, InputFile.Read(path, maxBytes, isLinkChecked)));
+    private static SourceText ReadFile(string path, InputKind kind, ReadBudget budget, bool isLinkChecked = false) =>
+        TextFile.ToSource(path, budget.Read(path, kind, limit => InputFile.ReadUpTo(path, limit, isLinkChecked)));
+
+    /// <summary>The files below a directory, at any depth. It enters no link, hidden directory or bundle.</summary>
+    private static FileSystemEnumerable<string> ListNestedFiles(string directory)
+    {
+        var options = new EnumerationOptions { AttributesToSkip = FileAttributes.Hidden, RecurseSubdirectories = true };
+        return new FileSystemEnumerable<string>(directory, (ref entry) => entry.ToSpecifiedFullPath(), options)
+        {
+            ShouldIncludePredicate = (ref entry) => !entry.IsDirectory,
+            ShouldRecursePredicate = (ref entry) =>
+                !entry.Attributes.HasFlag(FileAttributes.ReparsePoint)
+                && !File.Exists(Path.Join(entry.ToFullPath(), Manifest.FileName)),
+        };
+    }
+
+    /// <summary>Also another case, and the <c>.txt</c> that Notepad adds.</summary>
+    [GeneratedRegex(@"\.ya?ml(?:\.txt)?\s*$", RegexOptions.IgnoreCase)]
+    private static partial Regex YamlName();
 
     private static string ReadStandardInput(CliContext context)
     {

@@ -38,7 +38,7 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
         var own = Compile(path, InventoryInput.Read(path, context));
         if (!own.Inventory.IsIncomplete || !File.Exists(path))
             return [own];
-        var children = ListCandidates(path).SelectMany(CompileIfExtending).Where(c => Extends(c, path)).ToList();
+        var children = ListCandidates(path).SelectMany(candidate => CompileIfExtending(candidate, path)).ToList();
         // Leave out a child that is itself only an incomplete base of another child.
         var found = children.FindAll(child =>
             !child.Inventory.IsIncomplete || !children.Exists(other => Extends(other, child.Path))
@@ -68,17 +68,26 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
         return named.Concat(siblings).DistinctBy(LinkPolicy.NameOf);
     }
 
-    private IEnumerable<LoadedInventory> CompileIfExtending(string candidate)
+    /// <summary>A file that can't be parsed or decoded counts as a child if it has the name of the base.</summary>
+    private IEnumerable<LoadedInventory> CompileIfExtending(string candidate, string basePath)
     {
         try
         {
             var input = InventoryInput.Read(candidate, context);
-            var mayExtend = input.Sources.Any(s => s.Text.Contains("extends", StringComparison.Ordinal));
-            return mayExtend ? [Compile(candidate, input)] : [];
+            if (!input.Sources.Any(s => s.Text.Contains("extends", StringComparison.Ordinal)))
+                return [];
+            var child = Compile(candidate, input);
+            var mayExtend = child.Inventory.Topology is null && input.Sources.Any(source => NamesBase(source.Text));
+            return mayExtend || Extends(child, basePath) ? [child] : [];
         }
-        catch (InputException)
+        catch (InputException) when (!IsSmallFile(candidate) || !NamesBase(File.ReadAllText(candidate)))
         {
             return [];
         }
+
+        bool NamesBase(string text) => text.Contains(Path.GetFileName(basePath), StringComparison.Ordinal);
+
+        static bool IsSmallFile(string path) =>
+            DiskEntry.Read(path) is { Kind: EntryKind.File, Length: > 0 and <= Limits.Bytes };
     }
 }

@@ -5,14 +5,27 @@ internal static class StreamExtensions
 {
     private const int ChunkBytes = 64 * 1024;
 
+    /// <summary>Reads UTF-8, or what a byte order mark names. Bytes that aren't UTF-8 cause an exception.</summary>
+    /// <remarks>The encoding has a mark of its own. Otherwise, the reader would switch to a lenient one.</remarks>
+    public static StreamReader OpenText(this Stream stream) =>
+        new(stream, new UTF8Encoding(true, throwOnInvalidBytes: true), detectEncodingFromByteOrderMarks: true);
+
     /// <summary>Reads to the end. Returns null as soon as the stream turns out to be longer than the limit.</summary>
     public static byte[]? ReadUpTo(this Stream stream, int maxBytes)
     {
         if (stream.CanSeek && stream.Length > maxBytes)
             return null;
+        // Files in /proc have a length of zero.
+        if (stream.CanSeek && stream.Length > 0)
+        {
+            var whole = new byte[stream.Length];
+            var filled = stream.ReadAtLeast(whole, whole.Length, throwOnEndOfStream: false);
+            return filled == whole.Length ? whole : whole[..filled];
+        }
+
         // A growing array would need twice the limit before the refusal.
         var chunks = new List<byte[]>();
-        var buffer = new byte[stream.CanSeek ? Math.Clamp(stream.Length, 1024, ChunkBytes) : ChunkBytes];
+        var buffer = new byte[ChunkBytes];
         var length = 0;
         while (stream.Read(buffer) is > 0 and var count)
         {

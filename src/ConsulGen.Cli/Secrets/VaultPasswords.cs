@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 
@@ -11,12 +13,14 @@ internal sealed partial class VaultPasswords : IVaultPasswords
     private readonly List<(string Label, Lazy<byte[]> Password)> _identities = [];
     private readonly CliContext _context;
     private readonly string? _configFile;
+    private readonly List<IniLine> _options;
     private readonly string? _encryptionLabel;
 
     private VaultPasswords(string? passwordFile, CliContext context)
     {
         _context = context;
         _configFile = FindConfigFile();
+        _options = _configFile is null ? [] : ReadOptions(_configFile);
         var label = ReadSetting("vault_identity")?.Text ?? AnsibleVault.DefaultLabel;
         var file = passwordFile is null ? ReadSetting("vault_password_file") : (passwordFile, ".");
         if (file is var (path, directory))
@@ -108,14 +112,21 @@ internal sealed partial class VaultPasswords : IVaultPasswords
         byte[] password;
         if (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & AnyExecute) == 0)
         {
-            password = File.ReadAllBytes(path).AsSpan().Trim(" \t\n\r\v\f"u8).ToArray();
+            using var file = File.OpenRead(path);
+            var bytes = file.ReadUpTo(ExternalSecrets.MaxSecretBytes)
+                ?? throw new SecretsException($"The Vault password file {path} is larger than 1 MB.");
+            password = bytes.AsSpan().Trim(" \t\n\r\v\f"u8).ToArray();
         }
         else
         {
             var isClient = Path.GetFileNameWithoutExtension(path).EndsWith("-client", StringComparison.Ordinal);
             var start = new ProcessStartInfo(Path.GetFullPath(path), isClient ? ["--vault-id", label] : []);
             // The script can ask for a passphrase.
-            var result = _context.Progress.Pause(() => ExternalProgram.Run(start));
+            var result = _context.Progress.Pause(() =>
+                ExternalProgram.Run(start, maxBytes: ExternalSecrets.MaxSecretBytes)
+            );
+            if (result.ExitCode == ExternalProgram.TooMuchOutput)
+                throw new SecretsException($"The Vault password script {path} has printed more than 1 MB.");
             if (result.ExitCode != 0)
                 throw new SecretsException(
                     $"The Vault password script {path} failed with exit code {result.ExitCode}. To see why, run it "
@@ -148,14 +159,24 @@ internal sealed partial class VaultPasswords : IVaultPasswords
         return Array.Find(files, File.Exists);
     }
 
+    /// <exception cref="InputException">Ansible would refuse the file, which can name the password.</exception>
+    private static List<IniLine> ReadOptions(string path)
+    {
+        var file = IniFile.ParseAnsible(new SourceText(path, TextFile.Read(path)));
+        return file.Lines.FirstOrDefault(line => line.Kind == IniLineKind.Invalid) is { } invalid
+            ? throw new InputException(
+                $"{path}:{invalid.Span.Line}: This line is neither a section nor an option of one, so Ansible can't "
+                    + "read its settings for Vault."
+            )
+            : [.. file.ListOptions()["defaults"]];
+    }
+
     /// <summary>A variable or a key of <c>[defaults]</c>, and where its relative path starts. Null if unset.</summary>
     private (string Text, string Directory)? ReadSetting(string key)
     {
         if (_context.Variable("ANSIBLE_" + key.ToUpperInvariant()) is [_, ..] variable)
             return (variable, ".");
-        var section = _configFile is null ? "" : DefaultsSection().Match(File.ReadAllText(_configFile)).Value;
-        var setting = Setting().Matches(section).LastOrDefault(match => match.Groups["key"].Value == key);
-        var text = Comment().Replace(setting?.Groups["value"].Value ?? "", "").Trim().Trim('"', '\'');
+        var text = _options.Find(line => line.Setting?.Key == key)?.Setting?.Value.Trim().Trim('"', '\'') ?? "";
         return text.Length == 0 ? null : (text, Path.GetDirectoryName(Path.GetFullPath(_configFile!))!);
     }
 
@@ -163,16 +184,6 @@ internal sealed partial class VaultPasswords : IVaultPasswords
         Variable().Replace(path, m => (m.Value == "~" ? Home : _context.Variable(m.Groups["name"].Value)) ?? m.Value);
 
     private string? Home => _context.Variable("HOME") ?? _context.Variable("USERPROFILE");
-
-    [GeneratedRegex(@"^\[defaults\].*(\n(?!\[).*)*", RegexOptions.Multiline)]
-    private static partial Regex DefaultsSection();
-
-    /// <summary>Lines that are indented further continue the value.</summary>
-    [GeneratedRegex(@"^([ \t]*)(?<key>\w+)[ \t]*[=:](?<value>.*(\n\1[ \t].*)*)", RegexOptions.Multiline)]
-    private static partial Regex Setting();
-
-    [GeneratedRegex(@"(\s;|\n\s*#).*")]
-    private static partial Regex Comment();
 
     [GeneratedRegex(@"^~(?=/)|\$(?<name>\w+)|\$\{(?<name>\w+)\}")]
     private static partial Regex Variable();

@@ -64,7 +64,7 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
             SetCodePage(utf8);
         var error = new StreamWriter(StandardStream.Error(), utf8) { NewLine = "\n", AutoFlush = true };
         var context = new CliContext(
-            new StreamReader(StandardStream.Input(), new UTF8Encoding(false, throwOnInvalidBytes: true)),
+            StandardStream.Input().OpenText(),
             new StreamWriter(StandardStream.Output(), utf8, bufferSize: 8192) { NewLine = "\n" },
             error
         )

@@ -59,8 +59,6 @@ internal static class UsageProblem
                 $"{command?.Name} needs {Dashed(missing.NameInfo.LongName)} {Find(missing, command)?.Argument?.Name}.",
             MissingRequiredOptionError => $"{command?.Name} needs "
                 + $"{string.Join(" and ", command?.Values.Where(v => v.Required).Select(v => v.Argument.Name) ?? [])}.",
-            MissingValueOptionError missing => $"{Dashed(missing.NameInfo.LongName)} needs "
-                + $"{Find(missing, command)?.Argument?.Name ?? "a value"}.",
             BadFormatConversionError wrong
                 when Find(wrong, command) is { Argument.Choices: { IsEmpty: false } choices } option =>
                 $"Unknown value {Quoted(FindOptionValue(option, args))} for --{option.Long}. "
@@ -98,18 +96,7 @@ internal static class UsageProblem
     private static OptionUsage? Find(NamedError error, CommandUsage? command) =>
         command?.Options.FirstOrDefault(o => o.Long == error.NameInfo.LongName);
 
-    /// <summary>The value that the command line has for an option. Null if it isn't found.</summary>
-    private static string? FindOptionValue(OptionUsage option, IReadOnlyList<string> args)
-    {
-        for (var i = 1; i < args.Count; i++)
-        {
-            if (option.Spellings.Contains(args[i]))
-                return i + 1 < args.Count ? args[i + 1] : null;
-            var prefix = $"--{option.Long}=";
-            if (args[i].StartsWith(prefix, StringComparison.Ordinal))
-                return args[i][prefix.Length..];
-        }
-
-        return null;
-    }
+    /// <summary>The argument after an option's long name. Null if it isn't found.</summary>
+    private static string? FindOptionValue(OptionUsage option, IReadOnlyList<string> args) =>
+        args.SkipWhile(word => word != "--" + option.Long).ElementAtOrDefault(1);
 }

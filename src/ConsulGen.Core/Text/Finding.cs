@@ -45,7 +45,7 @@ public enum Severity
 public sealed class FindingBag
 {
     /// <summary>Larger than the limit of a report, because findings at the same position are combined later.</summary>
-    private const int Capacity = 4 * Limits.Findings;
+    private int _capacity = 4 * Limits.Findings;
 
     private readonly List<Finding> _findings = [];
 
@@ -55,7 +55,13 @@ public sealed class FindingBag
     public Finding? FirstOmitted { get; private set; }
 
     /// <summary>Whether further findings are dropped.</summary>
-    public bool IsFull => _findings.Count >= Capacity;
+    public bool IsFull => _findings.Count >= _capacity;
+
+    /// <summary>Has room for each host of a fleet to repeat the same findings, which are combined later.</summary>
+    public static FindingBag ForAgentFiles() => new() { _capacity = 40 * Limits.Hosts };
+
+    /// <summary>An empty bag with as much room as this one.</summary>
+    public FindingBag CreateSibling() => new() { _capacity = _capacity };
 
     public void Add(FindingBag others)
     {

@@ -8,8 +8,14 @@ public static class Limits
 {
     public const string Rule = "inventory-too-large";
 
-    /// <summary>The largest size of all files of an inventory. 20,000 hosts without ranges need 2 MB.</summary>
+    /// <summary>The size of an inventory's YAML, with its bases. 20,000 hosts without ranges need 2 MB.</summary>
     public const int Bytes = 16 * 1024 * 1024;
+
+    /// <summary>The size of one template or policy, or of another file whose text reaches the bundle.</summary>
+    public const int TemplateBytes = 1024 * 1024;
+
+    /// <summary>The size of all those files and of the lists of hosts together.</summary>
+    public const int ReferencedBytes = 32 * 1024 * 1024;
 
     /// <summary>Keys and values, of all files.</summary>
     public const int Nodes = 500_000;

@@ -16,11 +16,15 @@ public sealed class SourceText(string path, string text)
     /// <summary>The file's content, without the byte order mark, which editors don't count as a column.</summary>
     public string Text { get; } = text.StartsWith('\ufeff') ? text[1..] : text;
 
+    /// <summary>The encoding that the file's byte order mark names. Null if it has none.</summary>
+    public Encoding? MarkedEncoding { get; init; }
+
     private int[] LineStarts => _lineStarts ??= FindLineStarts(Text);
 
     public int LineCount => LineStarts.Length;
 
-    public SourceText WithText(string other) => new(Path, other) { Location = Location };
+    public SourceText WithText(string other) =>
+        new(Path, other) { Location = Location, MarkedEncoding = MarkedEncoding };
 
     /// <summary>Compares the paths, without asking the file system.</summary>
     public bool IsSameFile(SourceText other) =>

@@ -212,7 +212,7 @@ internal sealed class AgentFinder
 
     private void ReportOwners(ConfigFile file, int owners) =>
         _findings.Add(
-            owners == 0 ? ImportRules.NotCarriedOver : ImportRules.Assumed,
+            owners == 0 ? ImportRules.LeftOut : ImportRules.Assumed,
             new SourceSpan(file.Source, 1, 1, 1),
             owners == 0
                 ? "This file defines services or checks, but import found no agent near it."

@@ -38,7 +38,7 @@ internal sealed class FoundFiles
         _dropIns = files
             .Where(f => f.Path.EndsWith(".conf", StringComparison.Ordinal))
             // A bundle's drop-ins belong to its other services, which AddBundledHost reports.
-            .Where(f => !UnitReader.IsOfBundle(f))
+            .Where(f => !LaunchSettings.IsOfBundle(f))
             .ToLookup(f => SplitHostAndName(ImportPath.ParentOf(f.Path)));
     }
 
@@ -146,7 +146,7 @@ internal sealed class FoundFiles
                 AddUnit(source, directory);
                 break;
             case "conf" or "ini" when source.Text.Contains("[program:", StringComparison.Ordinal):
-                _launches.AddRange(UnitReader.Supervisor(source, ImportPath.FromPath(directory).OnHost, _findings));
+                _launches.AddRange(ProgramReader.Read(source, ImportPath.FromPath(directory).OnHost, _findings));
                 break;
             default:
                 _launches.AddRange(CommandLineReader.Read(source, _findings));
@@ -175,7 +175,7 @@ internal sealed class FoundFiles
             .ToList();
         var active = dropIns.DistinctBy(f => Path.GetFileName(f.Path)).ToImmutableArray();
         var onHost = ImportPath.FromPath(directory).OnHost;
-        if (UnitReader.Systemd(unit, active, onHost, p => FindEnvironmentFile(directory, p), _findings) is { } launch)
+        if (UnitReader.Read(unit, active, onHost, p => FindEnvironmentFile(directory, p), _findings) is { } launch)
         {
             _launches.Add(launch);
             _used.UnionWith(dropIns.Select(f => f.Path));

@@ -45,7 +45,7 @@ internal sealed class HostReader(FindingBag findings)
     public SecretReferences Secrets { get; } = new(findings);
 
     /// <summary>The notes about values that a template or a shell should have filled in.</summary>
-    public FindingBag Unresolved { get; } = new();
+    public FindingBag Unresolved { get; } = FindingBag.ForAgentFiles();
 
     public ImmutableArray<ImportedHost> Read(ImmutableArray<FoundAgent> agents)
     {
@@ -299,7 +299,7 @@ internal sealed class HostReader(FindingBag findings)
             );
     }
 
-    private static MapValue InstallOf(FoundAgent agent, MapValue config)
+    private MapValue InstallOf(FoundAgent agent, MapValue config)
     {
         var install = new List<(string, Value)>();
         var directory = FindConfigDirectory(agent, config);
@@ -319,7 +319,11 @@ internal sealed class HostReader(FindingBag findings)
         var ofUnit = agent.Launch?.Consul ?? MapValue.Empty;
         // The user of the running process overrides that of the unit, because a start script can change it.
         if (agent.Facts.Text("user") is { } user)
-            ofUnit = Merge.Maps(ofUnit.Without("user", "group"), UnitReader.Owner(user, agent.Facts.Text("group")));
+        {
+            var owner = LaunchSettings.ReadOwner(user, agent.Facts.Text("group"), agent.Facts["user"]!.Span, findings);
+            ofUnit = Merge.Maps(ofUnit.Without("user", "group"), owner);
+        }
+
         return Merge.Maps(MapValue.Derived(install), ofUnit);
     }
 

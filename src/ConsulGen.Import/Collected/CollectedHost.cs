@@ -152,10 +152,10 @@ public sealed class CollectedHost
         var paths = Texts(agent["unit_files"]);
         var launch = paths.Select(FindFile).OfType<SourceText>().ToImmutableArray() switch
         {
-            [var file, ..] when agent.Text("manager") == "supervisor" => UnitReader
-                .Supervisor(file, ImportPath.ParentOf(paths[0]), _findings, unit, running)
+            [var file, ..] when agent.Text("manager") == "supervisor" => ProgramReader
+                .Read(file, ImportPath.ParentOf(paths[0]), _findings, unit, running)
                 .FirstOrDefault(),
-            [var file, .. var dropIns] => UnitReader.Systemd(file, dropIns, null, FindFile, _findings, unit, running),
+            [var file, .. var dropIns] => UnitReader.Read(file, dropIns, null, FindFile, _findings, unit, running),
             _ => null,
         };
         if (launch is null)

@@ -147,8 +147,21 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     private static MapValue? Parse(SourceText source, FindingBag findings) =>
         source.Text.Length == 0 ? MapValue.Empty : ConfigText.Read(source, findings);
 
+    /// <summary>Import reads such a file, but its program doesn't.</summary>
+    internal static void ReportByteOrderMark(SourceText file, string program, FindingBag findings) =>
+        findings.Add(
+            ConfigText.FormRule,
+            new SourceSpan(file, 1, 1, 1),
+            file.MarkedEncoding is UTF8Encoding
+                ? $"{program} rejects a file that starts with a byte order mark."
+                : $"{program} rejects a file in {file.MarkedEncoding!.WebName.ToUpperInvariant()}.",
+            "Save it as UTF-8 without a byte order mark."
+        );
+
     private static ConfigFile Decode(SourceText file, MapValue raw, FindingBag findings, ConsulVersion? version = null)
     {
+        if (file.MarkedEncoding is not null)
+            ReportByteOrderMark(file, "Consul", findings);
         var decoder = new ConfigDecoder(findings, file.Path.EndsWith(".json", StringComparison.Ordinal), version);
         return new(file, decoder.Decode(raw, "")) { Settings = [.. Setting.FindAll(raw)] };
     }

@@ -8,7 +8,13 @@ namespace ConsulGen.Import;
 /// </summary>
 public static class ImportRules
 {
-    /// <summary>A setting that the inventory doesn't contain.</summary>
+    /// <summary>A setting of an agent or its unit that the inventory lacks. It is a to-do.</summary>
+    public const string LeftOut = "left-out";
+
+    /// <summary>A line of a unit that has no effect, although its author has meant it to. It is a to-do.</summary>
+    public const string IgnoredLine = "ignored-line";
+
+    /// <summary>Something beside the agents, such as a policy, that the inventory doesn't contain.</summary>
     public const string NotCarriedOver = "not-carried-over";
 
     /// <summary>A key that Consul doesn't have. The lint rule has the same name.</summary>
@@ -42,7 +48,8 @@ public static class ImportRules
     public const string DevAgent = "dev-agent";
 
     /// <summary>Whether the user must resolve such a message before the inventory can be built.</summary>
-    public static bool IsTodo(string rule) => rule is Todo or UnknownKey or DuplicateServiceId;
+    public static bool IsTodo(string rule) =>
+        rule is Todo or LeftOut or IgnoredLine or UnknownKey or DuplicateServiceId;
 
     public static Severity SeverityOf(string rule) =>
         rule switch

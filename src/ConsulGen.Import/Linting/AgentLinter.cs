@@ -56,10 +56,10 @@ public sealed class AgentLinter
     /// <returns>Null if the files have neither an agent nor a syntax error.</returns>
     public static Compilation? Run(ImportResult import, Profile profile)
     {
-        var findings = new FindingBag();
+        var findings = FindingBag.ForAgentFiles();
         var all = import.Findings.Concat(ReadStrictly(import)).DistinctBy(f => (f.Span, f.Message)).ToList();
         foreach (var found in all)
-            if (found.Rule is ConfigText.SyntaxRule or ConfigText.FormRule)
+            if (found.Rule is ConfigText.SyntaxRule or ConfigText.FormRule or ImportRules.IgnoredLine)
                 findings.Add(ConfigText.SyntaxRule, found.Span, found.Message, found.Help);
             else if (found.Rule is ImportRules.UnknownKey or ImportRules.DuplicateServiceId or Limits.Rule)
                 findings.Add(found.Rule, found.Span, found.Message, found.Help);
@@ -83,16 +83,21 @@ public sealed class AgentLinter
         if (import.Agents.Any(h => h.Consul["version"] is null))
             skipped = skipped.Union(["known-bad-release", "unmaintained-release"]);
         var root = hosts.IsEmpty ? null : new AgentLinter(import).CreateInventory(hosts);
-        var compilation = InventoryCompiler.CompileAgentFiles(root, import.Files, findings, skipped, profile);
-        // A rule that finds the same mistake after the merge has the better advice.
-        var explained = compilation
-            .Findings.Where(f => f is { Severity: Severity.Error, Rule: not ConfigText.SyntaxRule })
-            .Select(f => f.Span)
-            .ToHashSet();
-        var reported = compilation.Findings.RemoveAll(f =>
-            f is { Rule: ConfigText.SyntaxRule, Help: null } && explained.Contains(f.Span)
-        );
-        return compilation with { Findings = AgentFileFindings.Adapt(reported, hosts) };
+        return InventoryCompiler.CompileAgentFiles(root, import.Files, findings, Select, profile);
+
+        ImmutableArray<Finding> Select(ImmutableArray<Finding> found)
+        {
+            found = found.RemoveAll(f => skipped.Contains(f.Rule));
+            // A rule that finds the same mistake after the merge has the better advice.
+            var explained = found
+                .Where(f => f is { Severity: Severity.Error, Rule: not ConfigText.SyntaxRule })
+                .Select(f => f.Span)
+                .ToHashSet();
+            return AgentFileFindings.Adapt(found.RemoveAll(IsExplained), hosts);
+
+            bool IsExplained(Finding f) =>
+                f is { Rule: ConfigText.SyntaxRule, Help: null } && explained.Contains(f.Span);
+        }
     }
 
     /// <summary>
@@ -110,7 +115,7 @@ public sealed class AgentLinter
     /// <summary>Reads each file as its agent's version does, also one that doesn't look like an agent's.</summary>
     private static IReadOnlyList<Finding> ReadStrictly(ImportResult import)
     {
-        var findings = new FindingBag();
+        var findings = FindingBag.ForAgentFiles();
         var files =
             from agent in import.Agents.Select(host => host.Found)
             from file in agent.Files.Concat(agent.Launch?.Command.Fragments ?? [])

@@ -21,7 +21,8 @@ public static class SkippedInput
         judged.UnionWith(units.Concat(launches.Select(launch => launch.Source)).Select(file => file.Path));
         judged.UnionWith(AgentLinter.FindSkippedFiles(import).Select(file => file.Path));
 
-        var notes = import.Findings.Where(note => note.Rule is ImportRules.OtherFile or ImportRules.NotCarriedOver);
+        string[] rules = [ImportRules.OtherFile, ImportRules.NotCarriedOver, ImportRules.LeftOut];
+        var notes = import.Findings.Where(note => rules.Contains(note.Rule));
         var aboutWholeFiles = notes.Where(note => note.Span is { Line: 1, Column: 1 });
         foreach (var note in aboutWholeFiles.ExceptBy(judged, note => note.Span.Path))
         {
@@ -40,7 +41,7 @@ public static class SkippedInput
 
     private static bool IsSkipped(IniLine line)
     {
-        if (line.Section == "Service" || line.Setting is not { } setting)
+        if (line.Section is not ("Unit" or "Install") || line.Setting is not { } setting)
             return false;
         var (key, value) = setting;
         if (Routine.Contains(key) || value == "network-online.target")

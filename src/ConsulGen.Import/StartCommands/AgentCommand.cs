@@ -111,6 +111,13 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
         var isDev = false;
         for (var i = 0; i < words.Length; i++)
         {
+            if (words[i].FirstOrDefault(LookalikeCharacters.Contains) is not '\0' and var pasted && IsPasted(words[i]))
+                findings.Add(
+                    ConfigText.SyntaxRule,
+                    span,
+                    $"The command contains {LookalikeCharacters.Describe(pasted)}, which Consul takes as it is.",
+                    "Type it again in ASCII."
+                );
             if (!words[i].StartsWith('-'))
             {
                 // The last word can be the start of 2>&1.
@@ -163,6 +170,12 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
             MayReadFiles = paths.Count > 0 || words.Any(w => w.StartsWith('$')),
         };
     }
+
+    /// <summary>Whether a lookalike is in the place of a flag's dash, of a quote, or of the space after it.</summary>
+    private static bool IsPasted(string word) =>
+        LookalikeCharacters.Contains(word[0])
+        || word.Split('=', 2) is [var name, var value]
+            && (LookalikeCharacters.AreIn(name) || value is ['“' or '‘', ..] || value.Any(LookalikeCharacters.IsSpace));
 
     /// <summary>Replaces <c>//</c> in a path, which an inventory would reject.</summary>
     public static string WithoutDoubleSlashes(string path) => path.Replace("//", "/", StringComparison.Ordinal);
@@ -219,6 +232,9 @@ public sealed record Launch(SourceSpan Span, string? Name, AgentCommand Command)
 
     /// <summary>The variables of a supervisor program. Those of a unit stay in <see cref="Systemd"/>.</summary>
     public MapValue Environment { get; init; } = MapValue.Empty;
+
+    /// <summary>The lines of the unit's <c>[Service]</c>, or the options of the program.</summary>
+    public ImmutableArray<IniLine> Directives { get; init; } = [];
 
     /// <summary>A systemd unit and its drop-ins, in the order in which systemd reads them.</summary>
     public ImmutableArray<SourceText> UnitFiles { get; init; } = [];

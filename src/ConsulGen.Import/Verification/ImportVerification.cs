@@ -104,8 +104,9 @@ public sealed class ImportVerification
         foreach (var file in notes.SelectMany(note => note.OtherFiles.Prepend(note.Finding.Span.Path)).Distinct())
             yield return $"{file}: Import skipped or guessed some settings. Compare them by hand.";
 
+        // The comparison itself shows what a unit has lost.
         static bool ShowsGap(Finding finding) =>
-            ImportRules.IsTodo(finding.Rule)
+            (ImportRules.IsTodo(finding.Rule) && finding.Rule != ImportRules.LeftOut)
             || finding.Rule == ImportRules.DevAgent
             || finding.Severity == Severity.Error;
     }
@@ -154,7 +155,7 @@ public sealed class ImportVerification
             f.Path.EndsWith($"/{agent.Install.Unit}.service", StringComparison.Ordinal)
             || f.Text.Contains("[program:", StringComparison.Ordinal)
         );
-        var before = UnitDirectives.Read(CommandText.Extract(host.Found.Launch));
+        var before = UnitDirectives.Read(host.Found.Launch?.Directives ?? []);
         var after = UnitDirectives.Read(unit?.Text ?? "");
         CompareConfigs(host.Found with { GivenVersion = agent.Version }, ReadBuilt(agent, files, after), agent);
         var facts = host.Found.Facts;
@@ -223,7 +224,7 @@ public sealed class ImportVerification
             // Any argument of another program can be a password.
             if (key.StartsWith("Exec", StringComparison.Ordinal) && previous?.Split() is [var program, _, ..])
                 previous = program + " ...";
-            if (isReplaced || UnitReader.IsSetByConsulGen(key, previous is not null))
+            if (isReplaced || LaunchSettings.IsSetByConsulGen(key, previous is not null))
                 _expected.Add((agent.Name, $"{key} {previous ?? "(not set)"} -> {becomes ?? "(not set)"}"));
             else
                 Add(agent, block + key, ValueOf(previous), ValueOf(becomes));
@@ -265,8 +266,8 @@ public sealed class ImportVerification
 
     private static ImmutableArray<string> ReadEnvironment(Dictionary<string, string> unit) =>
         unit.TryGetValue("environment", out var option)
-            ? [.. UnitReader.SplitEnvironment(option).Select(variable => $"{variable.Name}={variable.Value}")]
-            : ShellWords.Split(unit.GetValueOrDefault("Environment", "").Replace('\n', ' '));
+            ? [.. SupervisorWords.SplitEnvironment(option).Select(variable => $"{variable.Name}={variable.Value}")]
+            : UnitReader.SplitWords(unit.GetValueOrDefault("Environment", ""));
 
     /// <summary>
     /// Replaces host names in the old <c>retry_join</c> with addresses, which is what a build writes.
@@ -293,8 +294,10 @@ public sealed class ImportVerification
             .Where(f => AgentCommand.IsConfigFile(f.Path))
             .OrderBy(f => Path.GetFileName(f.Path), StringComparer.Ordinal)
             .Select(f => ConfigFile.ReadKnown(new SourceText(f.Path, f.Text), ignored));
-        var line = unit.GetValueOrDefault("ExecStart") ?? unit.GetValueOrDefault("command", "");
-        var command = AgentCommand.Find(ShellWords.Split(line), agent.Span, ignored);
+        var words = unit.TryGetValue("ExecStart", out var line)
+            ? SystemdWords.Expand(UnitReader.SplitWords(line), [])
+            : SupervisorWords.Split(SupervisorWords.Expand(unit.GetValueOrDefault("command", ""), "") ?? "") ?? [];
+        var command = AgentCommand.Find(words, agent.Span, ignored);
         return new FoundAgent(default, agent.Name, [.. configs.OfType<ConfigFile>()])
         {
             Launch = command is null ? null : new Launch(agent.Span, null, command),

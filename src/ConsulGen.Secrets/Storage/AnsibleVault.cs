@@ -20,7 +20,7 @@ public sealed class AnsibleVault(IVaultPasswords passwords, IProgressReporter? p
 
     private readonly IVaultPasswords _passwords = passwords;
 
-    internal static bool IsEncrypted(string text) => text.StartsWith("$ANSIBLE_VAULT;", StringComparison.Ordinal);
+    public static bool IsEncrypted(string text) => text.StartsWith("$ANSIBLE_VAULT;", StringComparison.Ordinal);
 
     /// <summary>Whether an encrypted file has all its parts. Only the password shows other damage.</summary>
     internal static bool IsComplete(string text) => Parse(text) is not null;

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Secrets;
@@ -161,11 +162,30 @@ internal sealed class ValueUpdater(UpdateContext context, UpdateLog log)
         kind switch
         {
             _ when value.Length == 0 => "is empty",
-            _ when value.Any(char.IsControl) => "has more than one line",
+            _ when value.AsSpan().ContainsAny('\n', '\r') => "has more than one line",
+            _ when FindStrayCharacter(value) is { } stray => $"contains {stray}",
             SecretKind.GossipKey when !IsGossipKey(value) => "is not a gossip key (16, 24 or 32 bytes in Base64)",
             SecretKind.Token or SecretKind.ManagementToken when !IsUuid(value) => "is not a UUID",
             _ => null,
         };
+
+    /// <summary>Describes a character that copying and pasting has added, and that nobody sees in a secret.</summary>
+    private static string? FindStrayCharacter(string value)
+    {
+        if (value[0] == ' ' || value[^1] == ' ')
+            return "a space at its start or end";
+        foreach (var (index, c) in value.Index())
+        {
+            var isEnclosingQuote = c is '“' or '”' or '‘' or '’' && (index == 0 || index == value.Length - 1);
+            var isInvisible = char.GetUnicodeCategory(c) is UnicodeCategory.Control or UnicodeCategory.Format;
+            if (isEnclosingQuote || isInvisible || (c != ' ' && char.IsWhiteSpace(c)))
+                return LookalikeCharacters.Describe(c);
+            if (c == '\ufffd')
+                return "bytes that aren't UTF-8";
+        }
+
+        return null;
+    }
 
     // Both parsers skip spaces, and Consul doesn't.
     private static bool IsUuid(string value) =>

@@ -40,7 +40,7 @@ public sealed class CommandLineTests : IDisposable
 
     [Theory]
     [InlineData("inspect", "--host", "server1", 0)]
-    [InlineData("inspect", "--host", "-q", 2)]
+    [InlineData("inspect", "--host", "-1", 2)]
     [InlineData("lint", "--format", "json", 0)]
     [InlineData("lint", "--format", "", 2)]
     public void an_option_means_the_same_in_each_form(string command, string option, string value, int code)

@@ -189,9 +189,9 @@ public class ImportProblemTests
     [Fact]
     public void too_many_notes_stop_the_build()
     {
-        var files = Enumerable.Repeat(new SourceText("empty.json", "{}"), 5 * Limits.Findings);
-        var import = ImportResult.FromFiles([new SourceText("a.hcl", Server), .. files]);
-        Has("too many notes", new Result("", import.Inventory, "").Todos);
+        var reasons = Enumerable.Range(0, 5 * Limits.Findings).Select(i => $"Can't read {i}.json.");
+        var import = ImportResult.FromFiles([new SourceText("a.hcl", Server)], unread: reasons);
+        Assert.Contains("consulgen:todo Import has too many notes", import.Inventory, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -146,7 +146,7 @@ public sealed class TransitionTests : IDisposable
         "-o",
         "out"
     )]
-    [InlineData("consulgen: --output is empty. Name a directory.\n", "tls", "old.yml", "new.yml", "-o", "")]
+    [InlineData("consulgen: --output needs DIR, but is empty.\n", "tls", "old.yml", "new.yml", "-o", "")]
     [InlineData(
         "consulgen: Only one of the inventories can come from standard input.\n",
         "gossip-encryption",

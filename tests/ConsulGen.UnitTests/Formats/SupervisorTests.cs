@@ -81,7 +81,7 @@ public class SupervisorTests
 
     private static string Override(string text, MapValue overrides)
     {
-        var file = IniFile.Parse(text, indented: true);
+        var file = IniFile.ParseSupervisor(new("", text));
         Supervisor.Override(file, "program:consul", overrides);
         return file.ToString();
     }

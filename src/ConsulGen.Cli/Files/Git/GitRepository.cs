@@ -8,7 +8,7 @@ namespace ConsulGen.Cli;
 /// can't answer, so that null or an empty list always means that there is nothing. It is thread-safe.
 /// </summary>
 /// <remarks>Paths are from the current directory, unless a parameter says otherwise.</remarks>
-internal sealed class GitRepository
+internal sealed class GitRepository : IDisposable
 {
     private static readonly AsyncLocal<Session?> CurrentSession = new();
 
@@ -185,6 +185,14 @@ internal sealed class GitRepository
         return head.Hash + (changes.Any(change => Path.GetFileName(change[3..]) != ignoredName) ? "-dirty" : "");
     }
 
+    /// <summary>Ends its processes. The session does that for all callers.</summary>
+    public void Dispose()
+    {
+        _descriptions.Dispose();
+        _contents.Dispose();
+        _filters.Dispose();
+    }
+
     private ProcessStartInfo Start(params string[] arguments)
     {
         string[] options = ["-C", Root, "--no-optional-locks", "--literal-pathspecs"];
@@ -209,8 +217,7 @@ internal sealed class GitRepository
         public void Dispose()
         {
             foreach (var repository in Repositories.Values)
-                foreach (var batch in new[] { repository._descriptions, repository._contents, repository._filters })
-                    batch.Dispose();
+                repository.Dispose();
         }
     }
 }

@@ -20,11 +20,9 @@ internal sealed class ReportDirectory
     /// Creates the directory, and deletes its reports. So a run that fails leaves neither an earlier verdict, nor a
     /// link that a pull request has put in the place of a report.
     /// </summary>
-    /// <exception cref="InputException">The path is empty, or a link to another place.</exception>
+    /// <exception cref="InputException">The path is a link to another place.</exception>
     public static ReportDirectory Prepare(string path)
     {
-        if (path.Length == 0)
-            throw new InputException("--reports is empty. Name a directory.");
         LinkPolicy.Check(path);
         Directory.CreateDirectory(path);
         foreach (var file in FormatsByFile.Keys)

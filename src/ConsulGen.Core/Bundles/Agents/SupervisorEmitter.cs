@@ -23,7 +23,7 @@ internal sealed class SupervisorEmitter : IAgentEmitter
             ServiceTimes.StartRetries,
             ServiceTimes.Stop
         );
-        var file = IniFile.Parse(templates.Render("supervisor.conf", Supervisor.Value, model), indented: true);
+        var file = IniFile.ParseSupervisor(new("", templates.Render("supervisor.conf", Supervisor.Value, model)));
         var section = $"program:{install.Unit}";
         if (!file.Directives.Any(line => line.Section == section))
             templates.Reject("supervisor.conf", $"The result has no section `[{section}]`, which a deployment starts.");

@@ -32,15 +32,22 @@ public static class ConfigText
         }
         catch (SyntaxException e)
         {
+            var pasted = DescribePasted(source, e.Start);
             findings.Add(
                 SyntaxRule,
                 SpanOf(source, e.Start, e.Length),
-                $"The file is not valid {(isJson ? "JSON" : "HCL")}. {e.Message}",
-                e.Help
+                $"The file is not valid {(isJson ? "JSON" : "HCL")}. {pasted ?? e.Message}",
+                pasted is null ? e.Help : "Type it again in ASCII."
             );
             return null;
         }
     }
+
+    /// <summary>Names the character at a syntax error in a sentence, if it only looks like ASCII.</summary>
+    public static string? DescribePasted(SourceText source, int index) =>
+        source.Text.ElementAtOrDefault(index) is var c && LookalikeCharacters.Contains(c)
+            ? $"This is {LookalikeCharacters.Describe(c)}."
+            : null;
 
     /// <summary>The position of a part of the text, up to the end of its first line.</summary>
     public static SourceSpan SpanOf(SourceText source, int start, int length)

@@ -8,46 +8,39 @@ namespace ConsulGen.Core.Formats;
 /// </summary>
 public sealed class IniFile
 {
-    private readonly List<IniLine> _lines = [];
+    private readonly List<IniLine> _lines;
 
-    private IniFile() { }
+    private IniFile(IEnumerable<IniLine> lines) => _lines = [.. lines];
 
-    /// <summary>The lines that aren't headings, comments or blank, in their order.</summary>
+    public IReadOnlyList<IniLine> Lines => _lines;
+
+    /// <summary>The lines that aren't headings, comments, blank or invalid, in their order.</summary>
     public IEnumerable<IniLine> Directives => _lines.Where(line => line.Kind == IniLineKind.Directive);
 
-    /// <inheritdoc cref="Parse(SourceText, bool)"/>
-    public static IniFile Parse(string text, bool indented = false) => Parse(new SourceText("", text), indented);
+    /// <inheritdoc cref="Parse(SourceText)"/>
+    public static IniFile Parse(string text) => Parse(new SourceText("", text));
 
-    /// <summary>Accepts any text. A backslash at the end of a line continues that line.</summary>
-    /// <param name="indented">Whether an indented line continues the previous one too, as in supervisor.</param>
-    public static IniFile Parse(SourceText source, bool indented = false)
+    /// <summary>Reads a systemd unit. It accepts any text.</summary>
+    public static IniFile Parse(SourceText source) => new(SystemdLines.Read(source));
+
+    /// <summary>Reads a file of supervisor. It accepts any text.</summary>
+    public static IniFile ParseSupervisor(SourceText source) => new(ConfigParserLines.Read(source, ";#"));
+
+    /// <summary>Reads an <c>ansible.cfg</c>. It accepts any text.</summary>
+    public static IniFile ParseAnsible(SourceText source) => new(ConfigParserLines.Read(source, ";"));
+
+    /// <summary>
+    /// The options of each section for supervisor and Ansible: the last one of each name, including those of
+    /// <c>[DEFAULT]</c>.
+    /// </summary>
+    public ILookup<string, IniLine> ListOptions()
     {
-        var file = new IniFile();
-        var section = "";
-        for (var number = 1; number <= source.LineCount; number++)
-        {
-            var line = source.Line(number);
-            var text = line.Trim();
-            var span = new SourceSpan(source, number, line.Length - line.TrimStart().Length + 1, text.Length);
-            var kind = FindKind(text);
-            if (kind == IniLineKind.Heading)
-                section = text[1..text.IndexOf(']', StringComparison.Ordinal)].Trim();
-
-            List<string> lines = [line];
-            while (kind == IniLineKind.Directive && number < source.LineCount)
-            {
-                var next = source.Line(number + 1);
-                if (!Systemd.IsContinued(lines[^1]) && !(indented && IsIndented(next)))
-                    break;
-                lines.Add(next);
-                number++;
-            }
-
-            var joined = string.Join(' ', lines.Select(part => (Systemd.IsContinued(part) ? part[..^1] : part).Trim()));
-            file._lines.Add(new IniLine(kind, section, joined, span) { Written = string.Join('\n', lines) });
-        }
-
-        return file;
+        var own = Directives.ToLookup(line => line.Section);
+        return (
+            from section in _lines.Select(line => line.Section).Distinct()
+            from option in own["DEFAULT"].Concat(own[section]).Reverse().DistinctBy(line => line.Setting!.Value.Key)
+            select (section, option)
+        ).ToLookup(pair => pair.section, pair => pair.option);
     }
 
     /// <summary>Each use of a directive. A section can occur several times in a file.</summary>
@@ -96,16 +89,6 @@ public sealed class IniFile
         _lines.Add(new IniLine(IniLineKind.Heading, section, heading, SourceSpan.None) { Written = heading });
         return _lines.Count;
     }
-
-    private static IniLineKind FindKind(string text) =>
-        text switch
-        {
-            "" or ['#' or ';', ..] => IniLineKind.Comment,
-            ['[', ..] when text.Contains(']', StringComparison.Ordinal) => IniLineKind.Heading,
-            _ => IniLineKind.Directive,
-        };
-
-    private static bool IsIndented(string line) => line is [' ' or '\t', ..] && !string.IsNullOrWhiteSpace(line);
 }
 
 /// <summary>What an <see cref="IniLine"/> is.</summary>
@@ -115,11 +98,14 @@ public enum IniLineKind
     Comment,
     Heading,
     Directive,
+
+    /// <summary>A line for which the program refuses the whole file.</summary>
+    Invalid,
 }
 
 /// <summary>A line of an <see cref="IniFile"/>, with the lines that continue it.</summary>
 /// <param name="Section">Without brackets. Empty before the first section.</param>
-/// <param name="Text">Without spaces at both ends. Continued lines are joined.</param>
+/// <param name="Text">Without spaces at both ends. Continued lines are joined as their program joins them.</param>
 public sealed record IniLine(IniLineKind Kind, string Section, string Text, SourceSpan Span)
 {
     /// <summary>The line as the file has it, without the last line feed.</summary>
@@ -128,12 +114,30 @@ public sealed record IniLine(IniLineKind Kind, string Section, string Text, Sour
     /// <summary>Key and value around the first equals sign. Null if there is none.</summary>
     public (string Key, string Value)? Setting =>
         Kind == IniLineKind.Directive && Text.Split('=', 2) is [var key, var value] && key != ""
-            ? (key.TrimEnd(), value.TrimStart())
+            ? (key.TrimEnd(' ', '\t'), value.TrimStart(' ', '\t'))
             : null;
 
     /// <summary>The line <c>KEY=VALUE</c>. Both must already have the syntax of the file.</summary>
     public static IniLine CreateDirective(string section, string key, string value) =>
         new(IniLineKind.Directive, section, $"{key}={value.Trim()}", SourceSpan.None) { Written = $"{key}={value}" };
+
+    /// <param name="first">The number of its first line.</param>
+    /// <param name="last">That of the last line which continues it.</param>
+    internal static IniLine FromSource(
+        IniLineKind kind,
+        string section,
+        string text,
+        SourceText source,
+        int first,
+        int last
+    )
+    {
+        var line = source.Line(first);
+        var span = new SourceSpan(source, first, line.Length - line.TrimStart().Length + 1, line.Trim().Length);
+        if (last > first)
+            line = string.Join('\n', Enumerable.Range(first, last - first + 1).Select(source.Line));
+        return new IniLine(kind, section, text, span) { Written = line };
+    }
 
     /// <summary>A comment of one line.</summary>
     public static IniLine CreateComment(string section, string text) =>

@@ -84,7 +84,7 @@ public static partial class Supervisor
         const string Option = "environment";
         if (assignments.Count == 0)
             return;
-        var own = file.Find(section, Option).LastOrDefault()?.Setting?.Value.TrimEnd(' ', ',');
+        var own = file.Find(section, Option).LastOrDefault()?.Setting?.Value.Replace('\n', ' ').Trim(' ', ',');
         var value = string.Join(',', string.IsNullOrEmpty(own) ? assignments : assignments.Prepend(own));
         file.Replace(section, Option, [IniLine.CreateDirective(section, Option, value)]);
     }

@@ -33,7 +33,7 @@ public sealed partial class YamlReader
     {
         _source = source;
         _findings = findings;
-        _scanner = new AnchorScanner(source.Text);
+        _scanner = new AnchorScanner(BlockTextStarts.EmptyBlankLines(source.Text));
         _parser = new Parser(_scanner);
     }
 

@@ -65,6 +65,12 @@ internal sealed partial class HostList
         }
     }
 
+    /// <summary>A sentence about the character at the <see cref="SyntaxError"/>, if that is the cause.</summary>
+    public string? PastedCharacter =>
+        _syntax.Findings is [{ Span: { Source: { } original } at }, ..]
+            ? ConfigText.DescribePasted(original, original.IndexOf(at.Line, at.Column))
+            : null;
+
     /// <summary>
     /// Replaces all that wasn't used so far with asterisks. Later positions point into this copy, so no report can show
     /// the rest. The copy is valid JSON, and selects the same hosts.

@@ -243,7 +243,9 @@ public sealed class HostsFrom
                 _findings.Add(
                     Rule,
                     error,
-                    "A file with hosts must be one JSON object, without comments or repeated keys.",
+                    list.PastedCharacter is { } pasted
+                        ? $"A file with hosts must be JSON. {pasted}"
+                        : "A file with hosts must be one JSON object, without comments or repeated keys.",
                     "Write it with `ansible-inventory --list` or `terraform output -json`, or map names to addresses."
                 );
             else

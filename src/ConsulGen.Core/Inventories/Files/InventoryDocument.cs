@@ -56,7 +56,9 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
     {
         var syntaxFindings = new FindingBag();
         var document = YamlReader.Read(source, syntaxFindings, ref _remainingNodes);
-        if (OtherFileFormat.Report(source, document, findings))
+        // Such a character is the cause of any error in the syntax, and can hide each key.
+        var hasPasted = PastedCharacters.Report(source, findings);
+        if (hasPasted ? document is null : OtherFileFormat.Report(source, document, findings))
             return null;
         findings.Add(syntaxFindings);
         return document;
@@ -93,10 +95,11 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
             return true;
         if (_bases.Count + chain.Length > MaxBases)
             return Refuse($"The inventory has more than {Limits.Count(MaxBases)} bases.", "Combine some of them.");
-        if (Parse(source) is not { } root || !AddBases(root, chain.Add(source)))
-            return false;
-        _bases.Add((source, root));
-        return true;
+        var root = Parse(source);
+        var isRead = root is not null && AddBases(root, chain.Add(source));
+        // A base with a mistake is listed too, so that `lint --fix` can repair it.
+        _bases.Add((source, root ?? new YamlMapping(name.Span, [])));
+        return isRead;
 
         bool Refuse(string message, string help)
         {

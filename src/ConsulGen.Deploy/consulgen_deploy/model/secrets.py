@@ -242,14 +242,16 @@ class Secrets:
         path = self._directory / name
         try:
             if name not in self._unsaved:
-                return path.read_bytes().replace(b"\r\n", b"\n")  # Git can convert line ends.
+                # An editor can add a byte order mark, and Git can convert line ends.
+                content = path.read_bytes()
+                return content.decode(json.detect_encoding(content)).encode().replace(b"\r\n", b"\n")
             text = self._unsaved[name]
             if text is None:
                 raise FileNotFoundError(name)
             return text.encode()
         except FileNotFoundError:
             raise DeployError(f"{self._directory} lacks {name}. Run `consulgen secrets`.") from None
-        except OSError as error:
+        except (OSError, UnicodeError) as error:
             raise DeployError(f"Can't read {path}: {type(error).__name__}") from None
 
     def _read_value(self, reference: str, file: str) -> str:

@@ -2,7 +2,7 @@
 # snapshot: */consul-dc1/*
 name: places
 consul: { version: 1.21.4, config_dir: "/etc/consul-${datacenter}" }
-vars: { port: 9100, path: /metrics, url: "http://${address}:${vars.port}${vars.path}", tags: [a, "${zone}"], nested: { deep: yes } }
+vars: { port: 9100, path: /metrics, url: "http://${address}:${vars.port}${vars.path}", tags: [a, "${zone}"], nested: { deep: "yes" } }
 agent:
   data_dir: /opt/consul
   node_meta: { place: "${name}/${datacenter}/${role}/${zone}/${node_name}/${index}/${address}", literal: "$${not} $ {{ x }}", deep: "${vars.nested.deep}" }
