@@ -66,6 +66,8 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
         // Hosts may still use what the command prunes, but a new host can't work without its token.
         if (canWriteTokens && (Prune.IsEmpty || adds))
             yield return Command + " # creates the tokens that the new files use";
+        else // `export` refuses an outdated bundle.
+            yield return Shell.Line("consulgen", "build", inventory);
         var export = Shell.Line("consulgen", "export", inventory, "-o", "export");
         yield return needsToken ? export + " --new-cluster" : export;
         yield return removes

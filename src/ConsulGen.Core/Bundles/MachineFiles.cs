@@ -97,6 +97,7 @@ public static class MachineFiles
         foreach (var host in hosts)
         {
             var files = BundleBuilder.PlacedFiles(host, topology);
+            files.AddRange([.. HostPermissions.Emit(host, topology, files)]);
             var conflicts = new List<Conflict>();
             foreach (var file in files)
                 if (FindConflict(file, earlier, topology) is { } other)

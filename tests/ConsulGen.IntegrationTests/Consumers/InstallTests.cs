@@ -37,7 +37,7 @@ public class InstallTests
             cannot assign requested address
             the old files are back
             tables: 0, files: 0
-            server1: {10 + CountSocketFiles(version)} files changed, consul started
+            server1: {13 + CountSocketFiles(version)} files changed, consul started
             the old files are back
             wrong address: active, old files, new process
             Failed reloading tls configuration
@@ -110,7 +110,7 @@ public class InstallTests
             ("json", Inventory(version, "systemd, config_format: json", SystemdMachine.Address))
         );
 
-        Assert.Equal("server1: 3 files changed, consul reloaded\nserver1: nothing to do\nactive\n", said);
+        Assert.Equal("server1: 4 files changed, consul reloaded\nserver1: nothing to do\nactive\n", said);
     }
 
     [ConditionalTheory(Needs.Systemd)]
@@ -135,8 +135,8 @@ public class InstallTests
         Assert.Equal(
             $"""
             server1: this machine does not have the address 10.79.0.2. If the files are for it, use --force.
-            server1: {2 + CountSocketFiles(version)} files would be changed, consul would be started
-            server1: {2 + CountSocketFiles(version)} files would be changed, consul would be started
+            server1: {5 + CountSocketFiles(version)} files would be changed, consul would be started
+            server1: {5 + CountSocketFiles(version)} files would be changed, consul would be started
 
             """,
             said
@@ -160,7 +160,7 @@ public class InstallTests
 
         Assert.Equal(
             """
-            server1: 3 files changed, consul started
+            server1: 6 files changed, consul started
             server1: copy Consul 1.22.2 to /opt/bin/consul-1.22.2 first
             server1: /opt/bin/consul-1.22.2 doesn't run as Consul 1.22.2. `/opt/bin/consul-1.22.2 version` says: NOEXEC
             server1: 5 files would be changed, consul needs a restart
@@ -282,7 +282,7 @@ public class InstallTests
 
         Assert.Equal(
             """
-            server1: 2 files changed, consul started
+            server1: 4 files changed, consul started
             server1: nothing to do
             server1: 1 file changed, consul reloaded
             supervisor rejects its new configuration
@@ -499,7 +499,7 @@ public class InstallTests
         Assert.Equal(
             $"""
             8
-            server1: {10 + CountSocketFiles(version)} files changed, consul started
+            server1: {13 + CountSocketFiles(version)} files changed, consul started
             +log_level = "DEBUG"
             server1: 1 file changed, consul reloaded
             server1: rolled back

@@ -59,6 +59,12 @@ public sealed class LiveReadmeTests
 
     [ConditionalTheory(Needs.Lab, "rsync")]
     [ConsulSince("1.7.3")]
+    [Trait("Category", "Deployment")]
+    public void a_copy_takes_no_directory_from_others(string version) =>
+        Lab.RunScenario("directories", version, name: "external");
+
+    [ConditionalTheory(Needs.Lab, "rsync")]
+    [ConsulSince("1.7.3")]
     public void no_copy_locks_a_machine(string version) => Lab.RunScenario("copies", version, name: "external");
 
     private static void FollowReadme(string version, string name, string tool)

@@ -47,9 +47,11 @@ public class SupervisorConsumerTests
 
         Assert.True(ran.ExitCode == 0, ran.Error);
         using var program = JsonDocument.Parse(ran.Out);
+        var words = program.RootElement.GetProperty("argv").EnumerateArray().Select(a => a.GetString() ?? "").ToList();
+        // With secrets, a shell first tests the files that precede two hyphens.
         Assert.Equal(
             [host.Setting("binary"), "agent", $"-config-dir={host.Setting("config_dir")}"],
-            program.RootElement.GetProperty("argv").EnumerateArray().Select(a => a.GetString() ?? "")
+            words[(words.IndexOf("--") + 1)..]
         );
         Assert.Equal(host.Setting("unit"), program.RootElement.GetProperty("name").GetString());
         Assert.Equal(host.Setting("unit"), program.RootElement.GetProperty("process").GetString());

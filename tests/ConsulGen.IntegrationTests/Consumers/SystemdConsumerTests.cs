@@ -10,6 +10,7 @@ public class SystemdConsumerTests
     private static readonly string[] OfPackages =
     [
         "/bin/kill",
+        "/bin/mkdir",
         "/bin/sh",
         "/bin/systemctl",
         "/sbin/ip",

@@ -59,13 +59,12 @@ public class ImportedBundleTests
         var import = Tool.Run("import", ExampleBundles.PathOf(name), "-o", scratch["all/imported.yml"]);
         Assert.Equal((0, ""), (import.ExitCode, import.Out));
         Assert.DoesNotContain("bind-address.socket", import.Error, StringComparison.Ordinal);
+        // No file of an agent names its peers, or says that the inventory spells /usr/lib as /lib.
+        var imported = File.ReadAllText(scratch["all/imported.yml"]);
         if (name == "peering")
-        {
-            // No file of an agent names its peers.
-            var imported = File.ReadAllText(scratch["all/imported.yml"]);
-            var peered = imported.Replace("federation: none", "federation: peering", StringComparison.Ordinal);
-            scratch.Write("all/imported.yml", peered);
-        }
+            imported = imported.Replace("federation: none", "federation: peering", StringComparison.Ordinal);
+        imported = imported.Replace("unit_dir: /usr/lib/", "unit_dir: /lib/", StringComparison.Ordinal);
+        File.WriteAllText(scratch["all/imported.yml"], imported);
 
         if (!Inputs.TryWriteVendored(scratch["all"], scratch["output"]))
             Assert.Fail(Tool.Run("lint", scratch["all"]).Out);

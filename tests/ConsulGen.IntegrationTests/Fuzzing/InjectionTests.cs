@@ -154,11 +154,13 @@ public sealed partial class InjectionTests
         return isForPrometheus ? value.Replace(escaped, text, StringComparison.Ordinal) : value;
     }
 
-    /// <summary>The sandbox opens TMPDIR only if it is a plain path, so other texts leave out its line.</summary>
+    /// <summary>The unit names TMPDIR only if it is a plain path, so other texts leave it out.</summary>
     private static string RemoveOmittedLines(BundleFile harmless, string hostileText)
     {
+        const string Line = $"^ReadWritePaths=-?{TemporaryDirectory}.*\n";
+        const string Mount = $@"(?<=^RequiresMountsFor=.*) ?{TemporaryDirectory}\S*";
         if (!NamePatterns.IsAbsolutePath(TemporaryDirectory + hostileText))
-            return Regex.Replace(harmless.Text, $"(?m)^ReadWritePaths=-?{TemporaryDirectory}.*\n", "");
+            return Regex.Replace(harmless.Text, $"(?m){Line}|{Mount}", "");
         return harmless.Text;
     }
 

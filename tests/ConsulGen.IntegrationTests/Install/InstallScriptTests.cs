@@ -90,7 +90,7 @@ public sealed class InstallScriptTests : IDisposable
         var first = _host.Install();
 
         Assert.Equal((0, ""), (first.ExitCode, first.Error));
-        Assert.EndsWith("web1: 5 files changed\n", first.Out, StringComparison.Ordinal);
+        Assert.EndsWith("web1: 8 files changed\n", first.Out, StringComparison.Ordinal);
         Assert.Contains("node_name = \"web1\"", _host.Read(Config), StringComparison.Ordinal);
         Assert.Equal("first-token\n", _host.Read("/etc/consul.d/agent.token"));
         // Other users must still be able to open the parent directories.

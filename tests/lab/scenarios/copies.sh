@@ -25,7 +25,7 @@ for name in ${EXAMPLES:-$(basename -s .yml "$examples"/*.yml)}; do
     for tree in 'output/*/hosts/*' export; do
         # The files of all hosts in one directory, with the modes of their source
         rm -rf rootfs && mkdir -m 700 rootfs
-        # shellcheck disable=SC2086 # The tree is a pattern.
+        # shellcheck disable=SC2231 # The tree is a pattern.
         for source in $tree/*/rootfs; do cp -a "$source/." rootfs; done
         for tool in rsync tar cp ansible; do
             succeeds "with_$tool" "$PWD/rootfs"

@@ -3,7 +3,7 @@ deploy: { hosts: external, api: "https://10.0.0.1:8501" }
 gossip: true
 tls: { https: true }
 acl: true
-lint: { ignore: { single-server: a test } }
+lint: { ignore: { single-server: a test, default-token-exposed: Consul 1.7 needs that token for DNS } }
 datacenters:
   dc1:
     servers:

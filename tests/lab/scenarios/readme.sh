@@ -9,6 +9,7 @@ print_step() { guide=<(print_section "$1") print_block "$2" "$3"; } # TITLE LANG
 
 read_setting() { sed -n "s/^$2=//p" "$1/install.conf"; } # DIRECTORY KEY
 
+# shellcheck disable=SC2029 # The caller quotes the command.
 on_host() { ssh "root@$(read_setting "$1" address)" "${@:2}"; } # DIRECTORY COMMAND
 
 list_agent_processes() { for host in "${agents[@]}"; do on_host "$host" 'pgrep -f "^[^ ]*consul agent"'; done; }
@@ -17,14 +18,14 @@ verify() { bash -c "$(print_step Verify sh 1)" </dev/null; }
 
 is_complete() { verify &>"$output" && [[ $(grep -cE ' alive +(server|client) ' "$output") == "${#agents[@]}" ]]; }
 
-has_leader() { on_host "$server" "curl -fsm 5 $(read_setting "$server" api)/v1/status/leader" | grep -q :; }
+has_leader() { on_host "$first" "curl -fsm 5 $(read_setting "$first" api)/v1/status/leader" | grep -q :; }
 
 answers_dns() { # Without a token for DNS, the agent denies that it knows the name.
     local status=NOERROR
-    if grep -q default_policy "$server/install.conf" && ! grep -qE 'tokens\.(dns|default)' "$server/install.conf"; then
+    if grep -q default_policy "$first/install.conf" && ! grep -qE 'tokens\.(dns|default)' "$first/install.conf"; then
         status=NXDOMAIN
     fi
-    on_host "$server" dig @127.0.0.1 -p 8600 consul.service.consul | grep "status: $status"
+    on_host "$first" dig @127.0.0.1 -p 8600 consul.service.consul | grep "status: $status"
 }
 
 copy_with_ansible() {
@@ -41,7 +42,7 @@ follow_step() { # COMMANDS
         succeeds copy_with_ansible
     elif [[ $1 == 'consulgen apply'* ]]; then
         eventually has_leader
-        if grep -q '^initial_token_key' "$server/install.conf"; then fails 'consulgen apply' verify; fi
+        if grep -q '^initial_token_key' "$first/install.conf"; then fails 'consulgen apply' verify; fi
         processes=$(list_agent_processes)
         succeeds answer y bash -c "$1"
         [[ $(list_agent_processes) == "$processes" ]]
@@ -64,8 +65,9 @@ for host in "${hosts[@]}"; do
     agents+=("$host")
     on_host "$host" "install -D /dev/stdin $binary" <"$HOME/consul/$(read_setting "$host" version)/consul"
 done
-server=$(grep -lx role=server output/*/hosts/*/*/install.conf | sed -n '1s,/install.conf,,p')
-unit=$(read_setting "$server" unit) config_dir=$(read_setting "$server" config_dir)
+# The directory of the first server
+first=$(grep -lx role=server output/*/hosts/*/*/install.conf | sed -n '1s,/install.conf,,p')
+unit=$(read_setting "$first" unit) config_dir=$(read_setting "$first" config_dir)
 
 title 'the steps of the README'
 if ! grep -qs '^source=' output/*/hosts/*/*/install.conf; then [[ $(print_section Deploy) != *$'\nconsulgen '* ]]; fi
@@ -80,7 +82,7 @@ for host in "${hosts[@]}"; do
     [[ $(on_host "$host" 'stat -c "%a %U" / /etc /usr | sort -u; readlink /lib') == $'755 root\nusr/lib' ]]
     on_host "$host" '! find /etc /opt /data -name "initial-management*" 2>/dev/null | grep .'
 done
-[[ ! -d export || ! $(find export -name '*management.*') || ! $(read_setting "$server" initial_token_key) ]]
+[[ ! -d export || ! $(find export -name '*management.*') || ! $(read_setting "$first" initial_token_key) ]]
 
 title 'all machines reboot'
 machines=$(find "$LAB/run" -name '*.pid' ! -name bastion.pid -printf '%f\n' | sed 's/.pid$//')
@@ -98,22 +100,31 @@ never_says 'restarted|Pending'
 [[ $(list_agent_processes) == "$processes" ]]
 if ! grep -q 'hosts: external' inventory.yml; then
     succeeds consulgen apply inventory.yml --check
-    on_host "$server" '! ls /var/lib/consulgen | grep -e originals -e before'
+    on_host "$first" '! ls /var/lib/consulgen | grep -e originals -e before'
 fi
 
-if [[ $(read_setting "$server" service_manager) == systemd ]]; then
+if balancer=$(grep -lx role=load_balancer output/*/hosts/*/*/install.conf | head -n 1); then
+    title 'ping asks a load balancer'
+    balancer=${balancer%/*}
+    succeeds consulgen export inventory.yml -o export
+    tar -C export -c "${balancer##*/}" | on_host "$balancer" tar -x
+    succeeds on_host "$balancer" "${balancer##*/}/install.sh ping"
+    fails "doesn't listen" on_host "$balancer" "systemctl stop nginx && ${balancer##*/}/install.sh ping"
+fi
+
+if [[ $(read_setting "$first" service_manager) == systemd ]]; then
     title 'a stopped server has not failed, but one that cannot start has'
-    on_host "$server" "systemctl stop $unit && ! systemctl is-failed $unit" >"$output"
-    on_host "$server" "echo broken >$config_dir/broken.json && ! systemctl start $unit" &>"$output"
-    on_host "$server" "rm $config_dir/broken.json"
+    on_host "$first" "systemctl stop $unit && ! systemctl is-failed $unit" >"$output"
+    on_host "$first" "echo broken >$config_dir/broken.json && ! systemctl start $unit" &>"$output"
+    on_host "$first" "rm $config_dir/broken.json"
     eventually is_complete
     restart="! systemctl restart $unit && journalctl --sync && journalctl -b"
 else
     restart="supervisorctl stop $unit; timeout 3 supervisorctl start $unit; supervisorctl tail $unit"
 fi
-if [[ -e $server/secrets.json ]]; then
+if [[ -e $first/secrets.json ]]; then
     title 'an agent does not start without its secrets'
-    on_host "$server" "mv $config_dir/secrets.json /root && { $restart; }" &>"$output"
+    on_host "$first" "mv $config_dir/secrets.json /root && { $restart; }" &>"$output"
     says "$config_dir/secrets.json is missing"
-    on_host "$server" "! pgrep -f '^[^ ]*consul agent -config-dir=$config_dir'"
+    on_host "$first" "! pgrep -f '^[^ ]*consul agent -config-dir=$config_dir'"
 fi

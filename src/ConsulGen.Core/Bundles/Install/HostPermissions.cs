@@ -82,9 +82,12 @@ internal static partial class HostPermissions
             yield return $"m {install.User} {install.Group}";
     }
 
-    /// <summary>tmpfiles runs before a late disk is mounted, so it creates only Consul's usual directories.</summary>
+    /// <summary>
+    /// tmpfiles runs before a late disk is mounted, so it creates only Consul's usual directories. They belong to root,
+    /// so that no agent starts empty on a missing disk, unless it runs as root.
+    /// </summary>
     private static IEnumerable<string> ListCreatedAtBoot(Agent? agent) =>
-        agent is null
+        agent is null or { Install.User: "root" }
             ? []
             : AgentPaths
                 .ListCreatedAtStart(agent)
