@@ -68,7 +68,7 @@ public sealed class CopiedRootfsTests
 
     [Fact]
     public void an_agent_that_runs_as_root_declares_no_user() =>
-        Assert.DoesNotContain("/sysusers.d/", string.Concat(Build("consul: { user: root }").Keys));
+        Assert.DoesNotMatch("/sysusers.d/", string.Concat(Build("consul: { user: root }").Keys));
 
     [Theory]
     [InlineData("gossip: true", true)]
