@@ -51,7 +51,9 @@ public sealed partial class HostileInputTests
 
     private static readonly Dictionary<string, string> Words = new()
     {
-        [nameof(Limits.Bytes)] = "bytes in all files of an inventory",
+        [nameof(Limits.Bytes)] = "bytes in the YAML of an inventory with its bases, and in each list of hosts",
+        [nameof(Limits.TemplateBytes)] = "bytes in each template, policy or other file that reaches the bundle",
+        [nameof(Limits.ReferencedBytes)] = "bytes in all those files and lists of hosts together",
         [nameof(Limits.Nodes)] = "keys and values in all files",
         [nameof(Limits.Hosts)] = "hosts",
         [nameof(Limits.Datacenters)] = "datacenters",
