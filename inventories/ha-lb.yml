@@ -66,6 +66,7 @@ prometheus:
       tags: [node-exporter]
       meta_labels: [app, team, project]
   alerts: true
+  alertmanagers: [] # our own Prometheus configuration has them
 
 lint:
   ignore:

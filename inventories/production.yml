@@ -53,4 +53,5 @@ prometheus:
   jobs:
     node-exporter: { tags: [metrics] }
   alerts: true
+  alertmanagers: ["10.0.9.1:9093"]
   dashboard: true

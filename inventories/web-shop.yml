@@ -46,4 +46,5 @@ datacenters:
 prometheus:
   scrape_agents: true
   alerts: true
+  alertmanagers: ["10.0.9.1:9093"]
   jobs: { web: { tags: [metrics] } }

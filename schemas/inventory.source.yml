@@ -824,10 +824,9 @@ definitions:
         items: { type: [string, number] }
         examples: [[rclone, copy, "${file}", "remote:consul"]]
       run_on:
-        description: "Which servers save snapshots: the `leader`, or `all`."
+        description: "Which servers save snapshots: the `leader`, or `all`. Default: `all`, or `leader` with `after`."
         type: [string, "null"]
         enum: [leader, all, null]
-        default: leader
     additionalProperties: false
     examples: [true, { every: 1h, keep: 24, dir: /var/backups/consul }]
 
@@ -1930,7 +1929,9 @@ definitions:
         type: [boolean, "null"]
         default: false
       alertmanagers:
-        description: The Alertmanagers that get the alerts. Each is `HOST:PORT`, or a mapping in Prometheus's own keys.
+        description: >-
+          The Alertmanagers that get the alerts. Each is `HOST:PORT`, or a mapping in Prometheus's own keys. `alerts`
+          requires it. Write `[]` if your own configuration of Prometheus names them.
         type: [string, array, "null"]
         items: { $ref: "#/definitions/alertmanager" }
         examples: [["10.0.9.1:9093"]]
@@ -2234,7 +2235,7 @@ definitions:
         pattern: \S
         x-expected: a reason
       until:
-        description: The last day of the acceptance. plan checks it with --today.
+        description: The last day of the acceptance.
         type: [string, "null"]
         pattern: "^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])$"
         x-expected: a date such as 2027-01-31

@@ -50,7 +50,7 @@ enter_working_directory() { # sets `repository`
 
 run_check() {
     local pattern options
-    options=(--format "$log_format" --reports "$reports" --today "$(date -u +%F)")
+    options=(--format "$log_format" --reports "$reports")
     options+=(--profile "${PROFILE:?}" --fail-on "${FAIL_ON:?}")
     [[ -z $base ]] || options+=(--base "$base")
     if [[ -n ${BUNDLES-} ]]; then options+=(--output "$BUNDLES"); else options+=(--no-bundle); fi

@@ -12,6 +12,8 @@ internal sealed class ClusterModel(ObservedCluster cluster)
     /// <summary>The name of the only host in <see cref="CreateAlone"/>.</summary>
     public const string LoneName = "THE-AGENT";
 
+    private const string LogRetention = "log_rotate_max_files";
+
     /// <summary>All values share one position, so that messages refer to none.</summary>
     private static readonly SourceSpan Span = new(new SourceText("cluster", " "), 1, 1, 1);
 
@@ -116,6 +118,9 @@ internal sealed class ClusterModel(ObservedCluster cluster)
                 Set(config, [.. key.Names[..^1], "key_file"], "hidden");
         }
 
+        // Here, a missing value is Consul's default, and not that of an inventory.
+        if (config.ContainsKey("log_file") && AgentKeys.Instance.Find(LogRetention)!.IsKnownTo(host.Version))
+            config.TryAdd(LogRetention, 0);
         if (settings.EncryptsGossip)
             config["encrypt"] = "hidden";
         return config;

@@ -60,8 +60,9 @@ public static class InventoryCompiler
         // 5. Apply the inventory's severities and suppressions. If the files can be rendered, check them too.
         var suppressions = Suppressions.FromYaml(parsed.YamlFiles, settings, findings);
         var reported = Linter.Finish(findings, settings, suppressions);
+        var written = options.Lint ? WrittenSecret.Find(root, files) : [];
         var canRender = reported.All(f => f.Severity != Severity.Error || settings.Rules[f.Rule].IsNewError);
-        if (canRender && ReportBundleProblems(topology, findings))
+        if (canRender && ReportBundleProblems(topology, written, findings))
             reported = Linter.Finish(findings, settings, suppressions);
 
         var suppressed = Linter.FindSuppressed(findings, settings, suppressions);
@@ -173,9 +174,10 @@ public static class InventoryCompiler
     }
 
     /// <returns>Whether it found a problem.</returns>
-    private static bool ReportBundleProblems(Topology topology, FindingBag findings) =>
+    private static bool ReportBundleProblems(Topology topology, List<WrittenSecret> secrets, FindingBag findings) =>
         TemplateRendering.ReportProblems(topology, findings)
-        || MachineFiles.ReportConflicts(topology, CustomFiles.Rule, findings);
+        || MachineFiles.ReportConflicts(topology, CustomFiles.Rule, findings)
+        || SecretInBundle.SearchBundle(topology, secrets, findings);
 
     /// <summary>Hides secrets, and removes the findings and fixes that don't apply to their file.</summary>
     private static IEnumerable<Finding> PrepareForDisplay(

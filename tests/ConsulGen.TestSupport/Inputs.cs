@@ -70,6 +70,14 @@ internal static class Inputs
         return compilation with { Findings = compilation.Findings.RemoveAll(IsAboutAge) };
     }
 
+    /// <summary>
+    /// Leaves out the errors that ask for a decision about ACLs or certificates. Neither answer changes a file.
+    /// </summary>
+    public static Compilation AllowUndecided(Compilation compilation) =>
+        compilation with { Findings = compilation.Findings.RemoveAll(f => IsAboutDecision(f.Rule)) };
+
+    public static bool IsAboutDecision(string rule) => rule is "acl-undecided" or "certificates-undecided";
+
     /// <summary>Most examples leave out the version, to show only what they are about.</summary>
     public static Compilation AllowMissingVersion(Compilation compilation, string yaml) =>
         yaml.Contains("version:", StringComparison.Ordinal)
@@ -93,7 +101,7 @@ internal static class Inputs
             files.Length == 0 ? null : (path, _) => new(Array.Find(files, f => f.Path == path), "There is none.")
         );
         var compilation = InventoryCompiler.Compile(input with { UnmergedFiles = files });
-        return AllowMissingVersion(TrustedNetwork.Assume(compilation), yaml);
+        return AllowMissingVersion(AllowUndecided(compilation), yaml);
     }
 
     public static Compilation CompileFile(string path) =>
@@ -148,7 +156,7 @@ internal static class Inputs
     )
     {
         var input = new InventoryFiles(sources, name, read);
-        return TrustedNetwork.Assume(InventoryCompiler.Compile(input, new CompileOptions { Profile = profile }));
+        return AllowUndecided(InventoryCompiler.Compile(input, new CompileOptions { Profile = profile }));
     }
 
     /// <summary>With the findings that the other methods leave out, except those about a release's age.</summary>

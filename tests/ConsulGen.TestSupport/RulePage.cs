@@ -26,15 +26,15 @@ internal sealed partial class RulePage(string path) : ExamplePage(path)
         return new RulePage(Repository.PathOf(path));
     }
 
-    /// <summary>Only the page about it shows an old release, a second inventory, or a missing <c>acl</c>.</summary>
+    /// <summary>Only the page about it shows an old release, a second inventory, or a missing decision.</summary>
     public Compilation Compile(string yaml) =>
         Lines[0] switch
         {
             "# unmaintained-release" => Inputs.CompileWithAge(yaml),
-            "# inventories-overlap" => TrustedNetwork.Assume(
+            "# inventories-overlap" => Inputs.AllowUndecided(
                 Inputs.Compile(yaml).CompareWith([Inputs.Compile(OtherInventory)])
             ),
-            "# " + TrustedNetwork.Rule => Inputs.CompileExactly(yaml),
+            var title when Inputs.IsAboutDecision(title[2..]) => Inputs.CompileExactly(yaml),
             _ => Inputs.Compile(yaml),
         };
 

@@ -12,7 +12,7 @@ internal static class SecuredCluster
           api_tokens: { app: { policies: [app] } }
         agent: { client_addr: 0.0.0.0 }
         firewall: nftables
-        prometheus: { scrape_agents: true, alerts: true, address: 10.0.9.1 }
+        prometheus: { scrape_agents: true, alerts: true, alertmanagers: [], address: 10.0.9.1 }
         datacenters:
           dc1:
             networks: [10.0.0.0/16]

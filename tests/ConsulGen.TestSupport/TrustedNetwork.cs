@@ -3,8 +3,6 @@ namespace ConsulGen.Tests.Support;
 /// <summary>Most inventories of tests leave out <c>acl: false</c>, to show only what they are about.</summary>
 internal static partial class TrustedNetwork
 {
-    public const string Rule = "acl-undecided";
-
     /// <summary>Adds that line at the end of an inventory without <c>acl</c>, so that no position moves.</summary>
     public static string Declare(string text)
     {
@@ -14,10 +12,6 @@ internal static partial class TrustedNetwork
             return text;
         return $"{text}{(text.EndsWith('\n') ? "" : "\n")}acl: false\n";
     }
-
-    /// <summary>Leaves out the error for the missing line.</summary>
-    public static Compilation Assume(Compilation compilation) =>
-        compilation with { Findings = compilation.Findings.RemoveAll(finding => finding.Rule == Rule) };
 
     [GeneratedRegex("""^"?datacenters"?:""", RegexOptions.Multiline)]
     private static partial Regex Datacenters();

@@ -67,7 +67,7 @@ public class CaseTests
     {
         using var directory = new ScratchDirectory();
         var (old, next) = Cases.WriteChange(directory, "plan", name);
-        var result = Tool.Run("plan", old, next, "--detailed-exitcode");
+        var result = Tool.Run("plan", old, next, "--detailed-exitcode", "--today", "2027-01-01");
         var shown = FormattableString.Invariant($"{result.Out}exit code {result.ExitCode}\n{result.Error}");
         return Snapshot.Check(shown.Replace(directory.Path + "/", "", StringComparison.Ordinal), "plan/" + name);
     }

@@ -4,5 +4,9 @@
 global:
   scrape_interval: "15s"
   evaluation_interval: "15s"
+alerting:
+  alertmanagers:
+    - static_configs:
+        - targets: ["10.0.9.1:9093"]
 rule_files: ["rules/consul*.rules.yml"]
 scrape_config_files: ["consul*.scrape.yml"]

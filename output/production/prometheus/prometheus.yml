@@ -4,6 +4,10 @@
 global:
   scrape_interval: "15s"
   evaluation_interval: "15s"
+alerting:
+  alertmanagers:
+    - static_configs:
+        - targets: ["10.0.9.1:9093"]
 rule_files: ["rules/consul*.rules.yml"]
 scrape_configs:
   - job_name: "production/consul-https"

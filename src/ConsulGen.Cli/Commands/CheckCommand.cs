@@ -58,7 +58,7 @@ internal static class CheckCommand
         if (!GateFormats.Names.Contains(options.Format))
             return context.RefuseFormat(options.Format, GateFormats.Names);
         var reports = options.Reports is { } directory ? ReportDirectory.Prepare(directory) : null;
-        options.Validate();
+        options.Complete(context);
         context = context with { CustomFile = options.Baseline };
         context.Progress.Begin("Checking the inventories");
         _ = Task.Run(BundleBuilder.LoadTemplates);

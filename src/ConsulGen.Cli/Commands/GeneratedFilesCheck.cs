@@ -63,6 +63,8 @@ internal sealed class GeneratedFilesCheck(
 
     private GateProblem? CheckSecrets()
     {
+        if (SecretLeaks.FindLeak(secrets, context) is var (message, advice))
+            return new(GateRule.SecretsInPlainText, message, advice);
         if (!SecretsInGit.IsCommitted(secrets.Directory, secrets.Inventory))
             return null;
         SecretsInGit.CheckLinks(secrets.Directory, secrets.Inventory);

@@ -37,7 +37,7 @@ internal static class PlanCommand
     {
         if (!Formats.Contains(options.Format))
             return context.RefuseFormat(options.Format, Formats);
-        options.Validate();
+        options.Complete(context);
         _ = Task.Run(BundleBuilder.LoadTemplates);
         List<string> paths = [.. options.Inventories];
         var git = options.Base is { } revision ? new GitRevision(revision) : null;

@@ -21,7 +21,7 @@ internal abstract class PlanningOptions : CommandOptions
     [Option(
         "today",
         MetaValue = "DATE",
-        HelpText = "Check on this date, such as 2027-01-31, whether acceptances and certificates have expired."
+        HelpText = "The date for expired acceptances and certificates, such as 2027-01-31. Default: today in UTC."
     )]
     public string? Today { get; set; }
 
@@ -36,9 +36,11 @@ internal abstract class PlanningOptions : CommandOptions
     [Option("color", Default = ColorMode.Auto, HelpText = ColorHelp)]
     public ColorMode Color { get; set; }
 
+    /// <summary>Checks the options, and sets <see cref="Today"/> from the clock unless it is set.</summary>
     /// <exception cref="InputException">An option has a wrong value.</exception>
-    public void Validate()
+    public void Complete(CliContext context)
     {
+        Today ??= context.Today;
         if (Today is { } today && !DateOnly.TryParseExact(today, "yyyy-MM-dd", out _))
             throw new InputException($"\"{today}\" is not a date such as 2027-01-31.");
     }

@@ -152,6 +152,9 @@ internal static class SecretsCommand
 
     private static int Check(SecretsArguments arguments, TimeSpan renewBefore, CliContext context)
     {
+        if (SecretLeaks.FindLeak(arguments, context) is var (message, advice))
+            return Fail([new SecretsProblem(message)], context, advice);
+
         // Without a password file, FindVault would use the one of ansible.cfg. A stranger's can name a program to run.
         var stored = arguments.Open(arguments.VaultPasswordFile is null ? null : arguments.FindVault(context));
         var now = context.Clock.GetUtcNow();

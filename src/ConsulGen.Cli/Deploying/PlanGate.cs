@@ -20,7 +20,7 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
             HarmlessRisks = [.. preview.HarmlessRisks],
             Hosts = preview.Selected,
             DeployedBy = [.. preview.OtherVersions],
-            Today = context.Clock.GetUtcNow().ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
+            Today = context.Today,
         };
         var wanted = inventory.Source!.Text;
         var deployed = preview.Sources.ConvertAll(source => source == wanted ? inventory : Compile(source));

@@ -39,7 +39,7 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
 
     /// <returns>Null if the commit has no such file or directory.</returns>
     public Compilation? Compile(string path) =>
-        _compiled.GetOrAdd(Path.GetFullPath(path), _ => Compile(path, new CompileOptions { Profile = profile }));
+        _compiled.GetOrAdd(Path.GetFullPath(path), _ => Compile(path, new() { Profile = profile })?.AsOldVersion());
 
     /// <summary>The files of the inventory at a path. Null if the commit has none there.</summary>
     public InventoryFiles? ReadInventory(string path)

@@ -43,5 +43,6 @@ datacenters:
 prometheus:
   scrape_agents: true
   # alerts: true                      # alert rules; Consul 2.0.2 to 2.0.x lacks some of their metrics
+  # alertmanagers: [10.0.9.1:9093]    # who gets them
   jobs:
     node-exporter: { tags: [metrics] }

@@ -1,14 +1,10 @@
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
 
-/// <summary>Asks Git about a directory of secrets, and keeps plain secrets out of commits.</summary>
+/// <summary>Asks Git about a directory of secrets.</summary>
 internal static class SecretsInGit
 {
-    private const string IgnoreFile = ".gitignore";
-    private const string IgnoreAll = "# Plain secrets. ConsulGen deletes this file when it encrypts them.\n*\n";
-
     /// <summary>
     /// Whether Git tracks an index in the directory, and that is in the inventory's repository. A stranger's pull
     /// request can set the path.
@@ -56,34 +52,5 @@ internal static class SecretsInGit
         return from parent in RelativePath.ListParents(LocalPath.GetRelativePath(root, inventory)).Append("")
                orderby parent.Length descending
                select LocalPath.GetRelativePath(".", Path.Join(root, parent));
-    }
-
-    /// <summary>Returns the update with a .gitignore that hides plain secrets, until they are encrypted.</summary>
-    public static SecretsUpdate UpdateIgnoreFile(SecretsUpdate update, string directory, bool isEncrypted)
-    {
-        var path = Path.Join(directory, IgnoreFile);
-        var files = update.Files.ToDictionary();
-        if (!isEncrypted && !File.Exists(path) && files.Count > 0)
-            files[IgnoreFile] = IgnoreAll;
-        else if (isEncrypted && File.Exists(path) && File.ReadAllText(path) == IgnoreAll)
-            files[IgnoreFile] = null;
-        return update with { Files = files };
-    }
-
-    public static void WarnAboutPlainFiles(SecretsUpdate update, string directory, CliContext context)
-    {
-        if (!update.PlainFiles.Any() || GitRepository.Find(directory) is not { } repository)
-            return;
-        var unignored = repository.ListTracked(directory).Select(entry => entry.Path);
-        unignored = unignored.Concat(repository.ListUntracked(directory));
-        var exposed = update.PlainFiles
-            .IntersectBy(unignored, file => repository.Relative(Path.Join(directory, file)))
-            .ToList();
-        if (exposed.Count == 0)
-            return;
-        context.Error.WriteLine(
-            $"warning: Git would commit {Quantity.Format(exposed.Count, "file")} with plain secrets in {directory}: "
-                + $"{HostNames.Short(exposed)}. Add --vault-password-file FILE, or add the directory to .gitignore."
-        );
     }
 }

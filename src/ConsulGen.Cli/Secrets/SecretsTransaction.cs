@@ -43,7 +43,13 @@ internal sealed class SecretsTransaction(SecretsArguments arguments, CliContext 
         SecretsReport.ThrowIfUsageError(update.Problems);
         foreach (var warning in update.Warnings)
             context.Error.WriteLine("warning: " + warning);
-        return update.Problems.Count > 0 ? update : SecretsInGit.UpdateIgnoreFile(update, _path, IsEncrypted);
+        if (update.Problems.Count > 0)
+            return update;
+        update = SecretLeaks.UpdateIgnoreFile(update, _path, IsEncrypted);
+        var passwords = IsEncrypted ? VaultPasswords.ListPlainFiles(arguments.VaultPasswordFile, context) : [];
+        return SecretLeaks.FindRefusal(update, _path, passwords) is { } refusal
+            ? new SecretsUpdate { Problems = [new SecretsProblem(refusal)] }
+            : update;
     }
 
     /// <summary>Writes all files of the update, or none.</summary>
@@ -63,7 +69,6 @@ internal sealed class SecretsTransaction(SecretsArguments arguments, CliContext 
             return [e.Problem];
         }
 
-        SecretsInGit.WarnAboutPlainFiles(update, _path, context);
         return [];
     }
 

@@ -11,6 +11,7 @@ namespace ConsulGen.Cli;
 internal sealed partial class VaultPasswords : IVaultPasswords
 {
     private readonly List<(string Label, Lazy<byte[]> Password)> _identities = [];
+    private readonly List<string> _paths = [];
     private readonly CliContext _context;
     private readonly string? _configFile;
     private readonly List<IniLine> _options;
@@ -39,6 +40,11 @@ internal sealed partial class VaultPasswords : IVaultPasswords
         var passwords = new VaultPasswords(passwordFile, context);
         return passwords._identities.Count == 0 ? null : new AnsibleVault(passwords, context.Progress);
     }
+
+    /// <summary>The files that contain a password, as opposed to scripts that print one. It reads none.</summary>
+    /// <inheritdoc cref="FindVault" path="/param"/>
+    public static List<string> ListPlainFiles(string? passwordFile, CliContext context) =>
+        new VaultPasswords(passwordFile, context)._paths.FindAll(path => File.Exists(path) && !IsScript(path));
 
     /// <summary>Gives one of Ansible's programs this password file, unless it is null.</summary>
     public static ProcessStartInfo WithPassword(ProcessStartInfo start, string? passwordFile)
@@ -97,7 +103,18 @@ internal sealed partial class VaultPasswords : IVaultPasswords
         Add(hasLabel ? parts[0] : defaultLabel, Expand(source));
     }
 
-    private void Add(string label, string path) => _identities.Add((label, new(() => Read(label, path))));
+    private void Add(string label, string path)
+    {
+        _paths.Add(path);
+        _identities.Add((label, new(() => Read(label, path))));
+    }
+
+    private static bool IsScript(string path)
+    {
+        const UnixFileMode AnyExecute =
+            UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+        return !OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & AnyExecute) != 0;
+    }
 
     /// <summary>
     /// Reads a password file, or runs it if it is executable. The error messages of a script aren't shown, because they
@@ -107,10 +124,8 @@ internal sealed partial class VaultPasswords : IVaultPasswords
     {
         if (!File.Exists(path))
             throw new SecretsException($"The Vault password file {path} doesn't exist.");
-        const UnixFileMode AnyExecute =
-            UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
         byte[] password;
-        if (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & AnyExecute) == 0)
+        if (!IsScript(path))
         {
             using var file = File.OpenRead(path);
             var bytes = file.ReadUpTo(ExternalSecrets.MaxSecretBytes)

@@ -27,8 +27,11 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     /// </summary>
     public string? CustomFile { get; init; }
 
-    /// <summary>For secrets and deployments: nothing else depends on the time or on the environment.</summary>
+    /// <summary>For secrets, plans and deployments. No bundle depends on the time or on the environment.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>The date in UTC, such as <c>2027-01-31</c>.</summary>
+    public string Today => Clock.GetUtcNow().ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     /// <inheritdoc cref="Clock"/>
     public Func<string, string?> Variable { get; init; } = Environment.GetEnvironmentVariable;

@@ -158,7 +158,8 @@ public sealed class SecretFinder
         else if (node is YamlMapping mapping)
             foreach (var entry in mapping.Written)
                 Walk(entry, parent);
-        if (parent == "kv")
+        var isKey = node is YamlScalar value && value.Text.Contains("PRIVATE KEY", StringComparison.Ordinal);
+        if (parent is "kv" or "text" || isKey)
             AddSecretsOfDocuments(node);
     }
 

@@ -9,9 +9,6 @@ namespace ConsulGen.Import;
 /// </summary>
 internal static class ConfigMerge
 {
-    /// <summary>Blocks that a later file replaces as a whole, because they are pointers in Go.</summary>
-    private static readonly ImmutableArray<string> Replaced = ["cloud", "dns_config.soa", "locality"];
-
     /// <param name="configs">In the order of their file names, as Consul reads them.</param>
     public static MapValue Merge(IEnumerable<MapValue> configs) =>
         configs.Select(CollectDefinitions).Aggregate(MapValue.Empty, (first, second) => MergeOver(first, second, ""));
@@ -52,13 +49,9 @@ internal static class ConfigMerge
     {
         if (first is ListValue a && second is ListValue b)
             return new ListValue([.. a.Items, .. b.Items]) { Origin = a.Origin };
-        if (first is not MapValue above || second is not MapValue below || Replaced.Contains(prefix + name))
+        if (first is not MapValue above || second is not MapValue below || !FileMerge.MergesKeys(prefix, name))
             return second;
-        var inner =
-            AgentKeys.Instance.Find(prefix, name) is { } key && !key.Type.StartsWith("map<", StringComparison.Ordinal)
-                ? AgentKeys.PrefixOf(key)
-                : null;
-        if (inner is not null)
+        if (FileMerge.FindInnerPrefix(prefix, name) is { } inner)
             return MergeOver(above, below, inner);
         // In a map with free keys, each later entry replaces the earlier one as a whole.
         return MapValue.Sorted(below.Entries.Concat(above.Without([.. below.Entries.Select(e => e.Key)]).Entries));

@@ -16,6 +16,7 @@ public sealed class AgentLinter
     [
         "acl-undecided",
         "agent-uses-system-directory",
+        "certificates-undecided",
         "command-lacks-workaround",
         "external-binary-unset",
         "flag-configures-agent",
@@ -26,6 +27,7 @@ public sealed class AgentLinter
         "plaintext-secret",
         "public-address-without-firewall",
         "remote-exec-without-token",
+        "secret-in-bundle",
         "server-can-lose-entries",
         "system-trust-store",
         "undeclared-service",

@@ -12,6 +12,8 @@ namespace ConsulGen.Import;
 /// </summary>
 internal static class DerivedValues
 {
+    private const string LogRetention = "log_rotate_max_files";
+
     public static readonly ImmutableSortedSet<string> Keys =
     [
         "advertise_addr_wan",
@@ -65,6 +67,9 @@ internal static class DerivedValues
         foreach (var key in needsJoin ? Keys.Remove("retry_join") : Keys)
             if (host.Agent[key] is null && !SettingComparison.IsSame(key, null, derived.Config[key], derived))
                 entries.Add(new Entry(key, SourceSpan.None, new ScalarValue(ScalarKind.Null, "null")));
+        // The agent keeps all logs today, and a takeover must delete none.
+        if (derived.Config[LogRetention] is not null && own[LogRetention] is null)
+            entries.Add(new Entry(LogRetention, SourceSpan.None, new ScalarValue(ScalarKind.Null, "null")));
         return MapValue.Sorted(entries.ToImmutable());
     }
 

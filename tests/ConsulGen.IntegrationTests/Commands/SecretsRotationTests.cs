@@ -52,7 +52,7 @@ public sealed class SecretsRotationTests : SecretsFixture
     {
         Succeed(Secured, "--new-cluster");
         var key = Read("state.key");
-        Succeed("deploy: { api: 'https://10.0.0.1:8501' }\n" + Secured);
+        Succeed("deploy: { api: 'https://consul.example.org' }\n" + Secured);
         Assert.Equal(key, Read("state.key"));
     }
 

@@ -446,12 +446,14 @@ public sealed class SecretsTests : SecretsFixture
         Assert.Equal(0, Run.Program("git", ["init", "-q", Scratch.Path]).ExitCode);
         Assert.Equal("", Succeed(Secured, "--new-cluster", "--quiet").Error);
         Assert.Equal("", ListUntracked());
-        File.Move(Keys + "/.gitignore", Scratch["ignore"]);
-        Says("warning: Git would commit 8 files with plain", Succeed(Secured, "--quiet").Error);
-        File.Move(Scratch["ignore"], Keys + "/.gitignore");
+        File.Delete(Keys + "/.gitignore");
+        Succeed(Secured, "--quiet");
+        Assert.Equal("", ListUntracked());
 
         string[] vault = ["--vault-password-file", Scratch.Write("password", "correct horse\n"), "--quiet"];
         var key = Read("gossip.key");
+        Says("Git would commit the Vault password", Fail(Secured, vault[..2]));
+        Scratch.Write(".gitignore", "/password\n");
         Assert.Equal(new ProgramResult(0, "encrypted   8 files\n", ""), Succeed(Secured, vault));
         Says("gossip.key", ListUntracked());
         var files = Files();

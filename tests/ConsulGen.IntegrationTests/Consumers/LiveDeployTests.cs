@@ -92,6 +92,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
         log.WriteLine(Lab.Run("ha-lb", Lab.Example("ha-lb", version), $"bash {Shell.Word(scenario)}"));
     }
 
+    [ConditionalTheory(Needs.Lab, "node", "prometheus")]
+    [ConsulSince("1.21.4")]
+    public void features_work_with_their_defaults(string version) =>
+        Run("defaults", version, inventoryName: "defaults");
+
     [ConditionalTheory(Needs.Lab, "chromium", "node", "certutil")]
     [ConsulSince("1.21.4")]
     public void the_web_ui_opens_after_a_login(string version) => Run("ui", version, inventoryName: "ui");

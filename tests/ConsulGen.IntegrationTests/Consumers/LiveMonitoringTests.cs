@@ -17,7 +17,7 @@ public sealed class LiveMonitoringTests
             datacenters:
               dc1:
                 servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
-            prometheus: { scrape_agents: true, alerts: true }
+            prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
             """,
             TestScript.Read("monitoring/failed-server.sh")
         );
@@ -41,7 +41,7 @@ public sealed class LiveMonitoringTests
               dc1:
                 servers: { hosts: { s1: { address: 10.0.0.1 } } }
                 clients: { hosts: { c1: { address: 10.0.1.1 } } }
-            prometheus: { scrape_agents: true, alerts: true }
+            prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
             """,
             TestScript.Read("monitoring/turn-on-tls.sh")
         );

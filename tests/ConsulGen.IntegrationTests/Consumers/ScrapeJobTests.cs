@@ -87,7 +87,8 @@ public sealed class ScrapeJobTests : IDisposable
             jobs: { all: { services: [] }, bare: { services: [], consul_labels: [] }, tagged: { tags: [metrics] } }
             """;
 
-        StartPrometheus(version, $"scrape_agents: servers, alerts: true, {Jobs}", [WriteByHand(new("plain", "", 3))]);
+        var prometheus = $"scrape_agents: servers, alerts: true, alertmanagers: [], {Jobs}";
+        StartPrometheus(version, prometheus, [WriteByHand(new("plain", "", 3))]);
 
         // Without the generated rules, the service consul and the sidecar are targets that are down.
         WaitUntilTrue("""count(up{job="plain"} == 0) == 2""");

@@ -49,7 +49,7 @@ public class DeterminismTests
                   dc1: { servers: { hosts: { "a[1:3]": { address: "10.0.0.[1:3]" } } } }
                   dc2: { servers: { hosts: { "b[1:3]": { address: "fd00::[1:3]" } } },
                     clients: { hosts: { c: { address: c.example.com } } } }
-                prometheus: { scrape_agents: true, alerts: true }
+                prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
                 """;
             var compilation = Inputs.Compile(yaml);
             Assert.False(compilation.HasErrors, version);

@@ -55,7 +55,8 @@ public class ImportedBundleTests
     public void a_bundle_of_the_imported_bundle_has_the_same_files_for_every_agent(string name)
     {
         using var scratch = new ScratchDirectory();
-        scratch.Write("all/more.yml", $"name: {name}\n{Unknown.GetValueOrDefault(name)}");
+        const string Ignore = "lint: { ignore: { certificates-undecided: ConsulGen has created them } }";
+        scratch.Write("all/more.yml", $"name: {name}\n{Ignore}\n{Unknown.GetValueOrDefault(name)}");
         var import = Tool.Run("import", ExampleBundles.PathOf(name), "-o", scratch["all/imported.yml"]);
         Assert.Equal((0, ""), (import.ExitCode, import.Out));
         Assert.DoesNotContain("bind-address.socket", import.Error, StringComparison.Ordinal);

@@ -16,7 +16,7 @@ public sealed class ExitTests
         Fuzz.Check(RandomInventory.Broken, (seed, text) =>
         {
             var options = OptionsOf(seed, scratch["none"]);
-            var (code, output) = Run(options, text);
+            var (code, output) = Run(options, TrustedNetwork.Declare(text));
             Assert.True(
                 code is ExitCode.Ok or ExitCode.GateFails or ExitCode.Usage,
                 $"{options.GetType().Name} ends with {code}"

@@ -59,6 +59,7 @@ public sealed class MergeTests(ITestOutputHelper output)
         prometheus:
           scrape_agents: true
           alerts: true
+          alertmanagers: []
           dashboard: true
           jobs:
             node-exporter: { tags: [metrics] }

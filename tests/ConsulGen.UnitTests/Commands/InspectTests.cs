@@ -52,7 +52,7 @@ public sealed class InspectTests : IDisposable
     /// <summary>Firewalls, backups and files of a host are shown like the agent's keys.</summary>
     [Theory]
     [InlineData("backup: { every: 1h, keep: 24 }", "backup: { every: 1h, keep: 3 }", "backup.keep")]
-    [InlineData("backup: {}", "backup: { run_on: all }", "backup.run_on")]
+    [InlineData("backup: {}", "backup: { run_on: leader }", "backup.run_on")]
     [InlineData("firewall: nftables", "firewall: firewalld", "firewall.tool")]
     [InlineData(
         "firewall: nftables",

@@ -29,6 +29,7 @@ public sealed class UnmanagedHostTests : IDisposable
             managed: false
             consul: { version: 1.21.4 }
             datacenters: { dc1: { servers: { hosts: { "node[1:3]": { address: "10.0.0.[1:3]" } } } } }
+            agent: { client_addr: 0.0.0.0 }
             prometheus: { scrape_agents: true }
             """
         );

@@ -21,7 +21,7 @@ public partial class SingularTests
             + """
                 acl: { enabled: true }
                 tls: { https: true }
-                prometheus: { scrape_agents: true, token_file: /etc/prometheus/consul.token, alerts: true }
+                prometheus: { scrape_agents: true, token_file: /etc/consul.token, alerts: true, alertmanagers: [] }
                 """,
         Of("clients: { hosts: { c1: { address: 10.0.0.3, agent: { retry_join: [10.0.9.1] } } } }"),
     ];

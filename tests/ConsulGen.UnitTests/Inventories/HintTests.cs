@@ -5,6 +5,8 @@ namespace ConsulGen.Tests.Inventories;
 /// <summary>A first guess gets one error, whose help leads to an inventory without errors.</summary>
 public sealed class HintTests
 {
+    private const string Job = "agent: { client_addr: 0.0.0.0 }\nprometheus: { jobs: { a: { tags: [a], ";
+
     [Theory]
     [InlineData("systemd: { Nice: 1 }", "systemd: { Service: { ", "systemd: { Service: { Nice: 1 } }")]
     [InlineData("systemd: { Service: { Nice: { a: 1 } } }", "a single value", "systemd: { Service: { Nice: 1 } }")]
@@ -57,10 +59,10 @@ public sealed class HintTests
     [InlineData("agent: { data_dir: false }", "Remove it, or", "")]
     [InlineData("agent: { node_meta: { big: true } }", "in quotes", "agent: { node_meta: { big: 'true' } }")]
     [InlineData("wibble: 1", "`consulgen explain inventory`", "")]
-    [InlineData("prometheus: { jobs: { a: { tags: [a], filter: x } } }", "`relabel_configs`", "")]
-    [InlineData("prometheus: { jobs: { a: { tags: [a], node_meta: {} } } }", "__meta_consul_metadata_", "")]
-    [InlineData("prometheus: { jobs: { a: { tags: [a], consul_sd_configs: [] } } }", "Move its `services`", "")]
-    [InlineData("prometheus: { jobs: { a: { tags: [a], wibble: 1 } } }", "explain prometheus.jobs.NAME`", "")]
+    [InlineData(Job + "filter: x } } }", "`relabel_configs`", "")]
+    [InlineData(Job + "node_meta: {} } } }", "__meta_consul_metadata_", "")]
+    [InlineData(Job + "consul_sd_configs: [] } } }", "Move its `services`", "")]
+    [InlineData(Job + "wibble: 1 } } }", "explain prometheus.jobs.NAME`", "")]
     [InlineData(
         "gossip: true\nsecrets: { gossip_key: { file: files/gossip.key } }",
         "`command: [cat, FILE]`",

@@ -119,6 +119,8 @@ public sealed class KeyEffectTests
         var inventory = InventoryJson.Parse(Plain);
         if (path.Contains("pool"))
             inventory.Child(Datacenter.Split('.'))["networks"] = new JsonArray("10.0.0.0/16");
+        if (path[0] == "prometheus")
+            inventory["agent"] = InventoryJson.Parse("{ client_addr: 0.0.0.0 }");
         var parent = inventory;
         for (var length = 1; length < path.Length; length++)
         {

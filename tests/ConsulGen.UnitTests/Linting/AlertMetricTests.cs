@@ -23,7 +23,7 @@ public sealed class AlertMetricTests
             federation: peering
             tls: { https: true }
             agent: { client_addr: 0.0.0.0, telemetry: { filter_default: false, prefix_filter: [{{rules}}] } }
-            prometheus: { scrape_agents: true, alerts: true }
+            prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
             datacenters:
               dc1: { servers: { hosts: { "a[1:3]": { address: "10.1.0.[1:3]" } } } }
               dc2: { servers: { hosts: { "b[1:3]": { address: "10.2.0.[1:3]" } } } }

@@ -38,8 +38,8 @@ public sealed partial class HelpSettingTests
     }
 
     [Theory]
-    [InlineData("tls: true\nacl: true")]
-    [InlineData("tls: { https: true }\nacl: true")]
+    [InlineData("tls: true\nacl: true\nagent: { client_addr: 127.0.0.1 }")]
+    [InlineData("tls: { https: true }\nacl: true\nagent: { client_addr: 127.0.0.1 }")]
     public void prometheus_is_told_to_scrape_https(string settings) =>
         Follow("scrape-unreachable-agent", $"{settings}\nprometheus: true\ndatacenters: {{ dc1: {{ {Servers} }} }}");
 

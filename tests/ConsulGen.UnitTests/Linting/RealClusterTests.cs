@@ -10,7 +10,7 @@ public sealed class RealClusterTests
     private static string Inventory(string top, string servers = "", string others = "") =>
         $"{Release}{top}\ndatacenters: {{ dc1: {{ servers: {{ {Servers}, {servers} }}, {others} }} }}\n";
 
-    private static string Fixed(string inventory) => Fixer.Run(Inputs.Compile(inventory))[0].Source.Text;
+    private static string Fixed(string inventory) => Fixer.Run(Inputs.CompileExactly(inventory))[0].Source.Text;
 
     private static IEnumerable<string> Rules(string inventory) => Inputs.Findings(inventory).Select(f => f.Rule);
 

@@ -36,6 +36,7 @@ public class AlikeAgentsTests
                 gossip: {}
                 tls: { https: true }
                 acl: {}
+                agent: { client_addr: 0.0.0.0 }
                 firewall: nftables
                 prometheus: { scrape_agents: true, address: 10.9.0.1 }
                 services: { web: { port: 80, checks: [{ tcp: "${address}:80", interval: 10s }] } }

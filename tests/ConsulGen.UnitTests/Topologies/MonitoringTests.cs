@@ -111,7 +111,6 @@ public sealed class MonitoringTests
     }
 
     [Theory]
-    [InlineData("alerts: true", true)]
     [InlineData("alerts: true, alertmanagers: []", true)]
     [InlineData("alerts: true, alertmanagers: '[fd00::1]:9093'", false)]
     public void the_readme_says_if_alerts_reach_nobody(string keys, bool isNobody)
@@ -142,9 +141,13 @@ public sealed class MonitoringTests
         var bundle = Inputs.Build(
             $$"""
             consul: { version: 2.1.0 }
+            agent: { client_addr: 0.0.0.0 }
             backup: { every: 1h }
             services: { node: { port: 9100, tags: [metrics] } }
-            prometheus: { alerts: true, jobs: { node: { tags: [metrics], relabel_configs: [{ action: {{action}} }] } } }
+            prometheus:
+              alerts: true
+              alertmanagers: []
+              jobs: { node: { tags: [metrics], relabel_configs: [{ action: {{action}} }] } }
             datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }
             """
         );
@@ -157,7 +160,8 @@ public sealed class MonitoringTests
     private static Bundle BuildEverything(string name) =>
         Inputs.Built(
             Compile(
-                "scrape_agents: true, alerts: true, dashboard: true, blackbox: 'a:1', jobs: { a: { tags: [metrics] } }",
+                "scrape_agents: true, alerts: true, alertmanagers: [], dashboard: true, blackbox: 'a:1', "
+                    + "jobs: { a: { tags: [metrics] } }",
                 name,
                 checks: "{ tcp: '${address}:80', interval: 10s }"
             )

@@ -89,7 +89,8 @@ public sealed class ScrapeSelectionTests
     [InlineData("services: [], relabel_configs: [{ source_labels: [service], regex: nomad, action: keep }]", false)]
     public void an_alert_expects_targets_only_if_the_inventory_has_them(string keys, bool isExpected)
     {
-        var bundle = Inputs.Built(Compile($"scrape_agents: true, alerts: true, jobs: {{ a: {{ {keys} }} }}"));
+        var prometheus = $"scrape_agents: true, alerts: true, alertmanagers: [], jobs: {{ a: {{ {keys} }} }}";
+        var bundle = Inputs.Built(Compile(prometheus));
 
         var rules = bundle.Text("prometheus/rules/consul.rules.yml");
 
@@ -101,8 +102,8 @@ public sealed class ScrapeSelectionTests
     [InlineData("servers", false)]
     public void only_scraped_clients_get_telemetry_an_open_port_and_a_panel(string agents, bool scrapesClients)
     {
-        var keys = $"scrape_agents: {agents}, address: 10.0.9.1, alerts: true, dashboard: true";
-        var compilation = Compile(keys, clientAddress: "127.0.0.1");
+        var keys = $"scrape_agents: {agents}, address: 10.0.9.1, alerts: true, alertmanagers: [], dashboard: true";
+        var compilation = Compile(keys, clientAddress: scrapesClients ? "0.0.0.0" : "127.0.0.1");
         var topology = compilation.Topology!;
         var bundle = Inputs.Built(compilation);
 
@@ -117,8 +118,8 @@ public sealed class ScrapeSelectionTests
 
         Assert.Equal(scrapesClients, Contains("grafana/consul.json", "role=\\\"client\\\""));
         Assert.Equal(!scrapesClients, Contains("prometheus/rules/consul.rules.yml", "role=\\\"server\\\"} != 0) <"));
-        var warnings = compilation.Findings.Where(f => f.Rule.StartsWith("scrape-", StringComparison.Ordinal));
-        Assert.Equal(scrapesClients ? ["scrape-unreachable-agent"] : [], warnings.Select(warning => warning.Rule));
+        var findings = Compile(keys, clientAddress: "127.0.0.1").Findings;
+        Assert.Equal(scrapesClients, findings.Any(finding => finding.Rule == "scrape-unreachable-agent"));
 
         bool Contains(string file, string text) => bundle.Text(file).Contains(text, StringComparison.Ordinal);
     }

@@ -4,7 +4,7 @@ federation: peering
 agent: { disable_update_check: true, addresses: { http: 0.0.0.0 } }
 tls: {}
 backup: { every: 1h }
-prometheus: { address: 10.255.255.254, scrape_agents: true, scrape_interval: 5s, alerts: true, dashboard: true }
+prometheus: { address: 10.255.255.254, scrape_agents: true, scrape_interval: 5s, alerts: true, alertmanagers: [], dashboard: true }
 lint: { ignore: { single-server: a small lab, known-bad-release: a lab, unmaintained-release: a lab } }
 acl: false
 datacenters:

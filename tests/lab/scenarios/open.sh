@@ -2,8 +2,8 @@
 # Two datacenters without ACLs: Consul confirms reloads, and the first datacenter can be removed.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-change 'first start' '/server[23]:/d' '/^\(firewall\|backup\|tls\|lint\)/d' 's/^acl:.*/acl: false/' '/^config_entries/,+1d' \
-    '$a\  dc2: { servers: { hosts: { far1: { address: 10.2.0.1 } } } }'
+change 'first start' '/server[23]:/d' '/^\(firewall\|backup\|tls\|lint\)/d' 's/^acl:.*/acl: false/' \
+    '/^config_entries/,+1d' '$a\  dc2: { servers: { hosts: { far1: { address: 10.2.0.1 } } } }'
 
 change 'a reload' 's/rack: a/rack: b/'
 says 'Reload server1' 'Reload web1' 'Reload web2' 'Reload far1'

@@ -11,7 +11,7 @@ tls: {}
 acl: {}
 firewall: nftables
 backup: { every: 1h, dir: /var/backups/consul, token_file: /etc/consul.d/backup.token }
-prometheus: { address: 10.255.255.254, scrape_agents: true, scrape_interval: 5s, alerts: true }
+prometheus: { address: 10.255.255.254, scrape_agents: true, scrape_interval: 5s, alerts: true, alertmanagers: [] }
 lint: { ignore: { api-unencrypted: a lab, single-server: a lab, known-bad-release: a lab, unmaintained-release: a lab } }
 datacenters:
   dc1:

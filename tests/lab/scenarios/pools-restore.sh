@@ -16,7 +16,7 @@ delete s2 s3
 publish_servers 10.0.0.1
 eventually fails 'consulgen recover' launch status
 fails 'still has no leader' launch recover
-stale=$(echo prod-dc1-stale-*.snap)
+stale=$(echo prod-dc1-stale-*/consul.snap)
 [[ $(stat -c %a "$stale") == 600 ]]
 
 title 'the cloud replaces all servers'
@@ -45,6 +45,6 @@ eventually launch status
 title 'restore into the running cluster'
 eventually api w1 kv/newer -X PUT -d x # See findings/consul-first-write-after-server-restart.sh.
 succeeds launch restore backup --yes --accept data-lost
-[[ $(api s4 'kv/?keys') != *newer* && $(zcat backup.before-restore-* | grep -ac newer) != 0 ]]
+[[ $(api s4 'kv/?keys') != *newer* && $(zcat backup.before-restore-*/consul.snap | grep -ac newer) != 0 ]]
 await_ready w1 w2
 title 'done'

@@ -38,6 +38,8 @@ store=/etc/ssl/company-ca.pem
 for host in server1 server2 server3 web1; do on $host "cat >$store" <"$HOME/company/ca.pem"; done
 before=$(on web1 "sha256sum $store")
 edit "s|^agent:|&\n  tls: { https: { ca_file: $store } }|"
+fails certificates-undecided deploy
+edit 's/^tls: { /&certificates: generated, /'
 succeeds deploy
 [[ $(on web1 "sha256sum $store") != "$before" ]]
 revert

@@ -9,6 +9,7 @@ internal sealed class GateRule(string name) : DocumentedRule(name)
     public static readonly GateRule ClusterSkipped = new("cluster-skipped");
     public static readonly GateRule InventoryNotFound = new("inventory-not-found");
     public static readonly GateRule ReviewRequired = new("review-required");
+    public static readonly GateRule SecretsInPlainText = new("secrets-in-plain-text");
     public static readonly GateRule SecretsOutdated = new("secrets-outdated");
 
     public static readonly ImmutableArray<GateRule> All =
@@ -19,6 +20,7 @@ internal sealed class GateRule(string name) : DocumentedRule(name)
         ClusterSkipped,
         InventoryNotFound,
         ReviewRequired,
+        SecretsInPlainText,
         SecretsOutdated,
     ];
 

@@ -6,8 +6,8 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>
-/// Snapshots of a datacenter. Each server has the script, but only the leader saves a snapshot. A systemd timer runs
-/// it, or cron if supervisor runs the agents.
+/// Snapshots of a datacenter. Each server has the script. A systemd timer runs it, or cron if supervisor runs the
+/// agents.
 /// </summary>
 internal sealed class BackupEmitter : IAgentEmitter
 {

@@ -37,6 +37,9 @@ public sealed record AgentToken(string Name)
     /// <summary>The first key with raw JSON for Envoy among the token's services. Null if there is none.</summary>
     public Entry? EnvoyJson { get; private set; }
 
+    /// <summary>The watches that use the token.</summary>
+    public ImmutableArray<Watch> Watches { get; private set; } = [];
+
     /// <summary>Whether requests without a token get its rights.</summary>
     public bool IsDefault => Slots.Contains("default");
 
@@ -86,6 +89,9 @@ public sealed record AgentToken(string Name)
             ForSlot(slotOfFiles).WritesNode = true;
         if (definitions.OwnChecks.Any(c => c["token"] is SecretValue { Name: GeneratedSecrets.AgentToken }))
             ForSecret(GeneratedSecrets.AgentToken, "checks").WritesNode = true;
+        var watches = agent.Watches.Where(w => w.Definition["token"] is SecretValue { Name: GeneratedSecrets.Watches });
+        if (watches.Any())
+            ForSecret(GeneratedSecrets.Watches, "watches").Watches = [.. watches];
         if (agent.Ports.Dns.IsOpen)
             ForSlot(agent.Acl.DnsTokenKey is null ? "default" : "dns").ReadsNames = true;
         if (agent.IsServer && !agent.Acl.IsInPrimary)
@@ -139,11 +145,14 @@ internal static class GeneratedSecrets
     /// <summary>Lets <c>consulgen recover</c> ask a server how new its data is, while there is no leader.</summary>
     public const string RecoveryToken = "recovery_token";
 
+    /// <summary>Reads what an agent's watches watch.</summary>
+    public const string Watches = "watches_token";
+
     private const string DefaultToken = "default_token";
     private const string ReplicationToken = "replication_token";
 
     public static ImmutableArray<string> Names { get; } =
-    [GossipKey, AgentToken, DefaultToken, RecoveryToken, ReplicationToken];
+    [GossipKey, AgentToken, DefaultToken, RecoveryToken, ReplicationToken, Watches];
 
     /// <summary>
     /// The secret for a key of <c>acl.tokens</c>. One token does everything that the agent does itself. <c>default</c>

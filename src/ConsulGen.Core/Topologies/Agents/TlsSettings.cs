@@ -147,6 +147,22 @@ public readonly struct TlsSettings(Agent agent)
         return FindInBlock("defaults", key) ?? TopLevel(key);
     }
 
+    /// <summary>
+    /// The first certificate, key or CA that the author names with Consul's own keys, and at whose path ConsulGen would
+    /// install its own. Null if there is none, or if <c>tls.certificates</c> says whose files they are.
+    /// </summary>
+    public TlsSetting? FindUndecidedFile()
+    {
+        if (IsEmpty || agent.Security.Tls?.Text("certificates") is not null)
+            return null;
+        foreach (var side in Interfaces)
+            foreach (var key in (string[])["cert_file", "key_file", "ca_file", "ca_path"])
+                if (Find(side, key) is { Value: ScalarValue { Text: ['/', ..] } path } setting)
+                    if (path.Origin.Level?.StartsWith("tls of ", StringComparison.Ordinal) is not true)
+                        return setting;
+        return null;
+    }
+
     /// <summary>A setting in a part of the <c>tls</c> block, such as <c>defaults</c>.</summary>
     private TlsSetting? FindInBlock(string stanza, string key) =>
         SettingOf(_tls.Map(stanza)[key]) is { } value ? new TlsSetting(stanza, key, value) : null;

@@ -53,7 +53,14 @@ internal sealed class DerivedKeys(
 
     /// <summary>The agent's settings merged into the derived ones.</summary>
     /// <param name="hasResolver">Whether the host's resolver forwards queries to the agent.</param>
-    public MapValue AddDerivedKeys(MapValue declared, Member member, MapValue? ports, bool hasResolver)
+    /// <param name="isBehindSite">Whether a site forwards requests to the agent.</param>
+    public MapValue AddDerivedKeys(
+        MapValue declared,
+        Member member,
+        MapValue? ports,
+        bool hasResolver,
+        bool isBehindSite
+    )
     {
         var local = _byDatacenter.TryGetValue(member.Datacenter, out var known) ? known : [];
         // The keys must be added in ordinal order, because Merge.Maps needs sorted entries.
@@ -80,6 +87,10 @@ internal sealed class DerivedKeys(
         Add("datacenter", Name(member.Datacenter));
         if (hasResolver)
             Add("dns_config", EnableTruncate);
+        if (isBehindSite && Knows("limits.http_max_conns_per_client"))
+            Add("limits", SiteConnections);
+        if (DefinitionKeys.IsSet(declared, "log_file") && Knows("log_rotate_max_files"))
+            Add("log_rotate_max_files", KeptLogFiles);
         if (member.NodeId is not null)
             Add("node_id", member.NodeId);
         Add("node_name", member.Pool?.NodeName ?? member.Name);
@@ -100,6 +111,8 @@ internal sealed class DerivedKeys(
             Add("telemetry", _telemetry);
         return declared.IsEmpty ? MapValue.Sorted([.. _keys], Origin.Derived) : Merge.Maps([.. _keys], declared);
 
+        bool Knows(string key) => AgentKeys.Instance.Find(key)!.IsKnownTo(member.Version.ClampedToNewest);
+
         void Add(string key, Value value)
         {
             if (!_lastEntries.TryGetValue(key, out var entry) || entry.Value != value)
@@ -116,6 +129,12 @@ internal sealed class DerivedKeys(
     /// Consul cuts a long answer over UDP, and by default doesn't say so. With this, resolvers ask again over TCP.
     /// </summary>
     private static readonly MapValue EnableTruncate = MapValue.Derived(("enable_truncate", true));
+
+    /// <summary>All users of a site have the address of nginx. Consul's default for one address is 200.</summary>
+    private static readonly MapValue SiteConnections = MapValue.Derived(("http_max_conns_per_client", 1000));
+
+    /// <summary>Consul starts a new log file every day, and by default never deletes one.</summary>
+    private static readonly ScalarValue KeptLogFiles = ScalarValue.From(30);
 
     private ScalarValue Name(string datacenter) => _names.GetOrAdd(datacenter, ScalarValue.From);
 

@@ -12,6 +12,7 @@ namespace ConsulGen.Core.Topologies;
 internal sealed class HostResolver
 {
     private readonly Inventory _inventory;
+    private readonly Monitoring? _monitoring;
     private readonly InstallReader _installs;
     private readonly ExpandedTypes _types;
     private readonly HostTasksReader _hostTasks;
@@ -31,14 +32,18 @@ internal sealed class HostResolver
     private readonly Dictionary<DatacenterEntry, ImmutableArray<string>> _balancerAddresses = new(
         ReferenceEqualityComparer.Instance
     );
+    private readonly Dictionary<DatacenterEntry, List<EffectiveLevel>> _balancerSites = new(
+        ReferenceEqualityComparer.Instance
+    );
     private readonly Dictionary<MapValue, DeclaredServices> _services = new(ReferenceEqualityComparer.Instance);
 
     /// <param name="share">The number of threads that share the <see cref="ExpansionLimit"/>.</param>
-    public HostResolver(Inventory inventory, int share)
+    public HostResolver(Inventory inventory, Monitoring? monitoring, int share)
     {
         _limit = new ExpansionLimit(Limits.ExpandedText / share, Findings);
         _inventory = inventory;
         LeftOutFiles = OptionalTemplates.ReadLeftOut(inventory.Templates);
+        _monitoring = monitoring;
         HostReferences = new HostReferences(inventory, AddressOf);
         _installs = new InstallReader(Findings);
         _types = new ExpandedTypes(Findings);
@@ -213,13 +218,19 @@ internal sealed class HostResolver
             Pool.BecomesIP(address),
             Address.IsLoopback(address),
             ExpandText(level.Agent["client_addr"]) ?? "",
-            ExpandText(AclSettings.PrimaryIn(level.Agent))
+            ExpandText(AclSettings.PrimaryIn(level.Agent)),
+            IsScrapedOverNetwork(draft) ? _inventory.Prometheus : null
         );
         var declared = level.GetAgent(install.Version);
         return _security.ApplyPresets(declared, blocks, level.SiteWithUi, datacenter, security);
 
         string? ExpandText(Value? value) => value is ScalarValue scalar ? Text(placeholders.Expand(scalar)) : null;
     }
+
+    private bool IsScrapedOverNetwork(Draft draft) =>
+        draft.Level.IsManaged
+        && _monitoring?.Scrapes(draft.Host.Role == Role.Server) is true
+        && (_monitoring.Addresses is not [var only] || Address.Canonical(only) != draft.Address);
 
     private Draft AddServices(Draft draft)
     {
@@ -294,7 +305,8 @@ internal sealed class HostResolver
         var expanded = ports is null ? draft.Expanded : draft.Expanded.Without("ports");
         var sources = draft.Sources;
         var resolver = HostSettingsReader.ReadDnsForward(draft.Level);
-        var config = Merge.Prune(derived.AddDerivedKeys(expanded, member, ports, hasResolver: resolver is not null));
+        var hasResolver = resolver is not null;
+        var config = Merge.Prune(derived.AddDerivedKeys(expanded, member, ports, hasResolver, IsBehindSite(draft)));
         var agent = new Agent(member.Name, member.Datacenter, draft.Address, draft.Host.Span)
         {
             AddressSpan = draft.Host.Address?.Span ?? draft.Host.Span,
@@ -338,6 +350,27 @@ internal sealed class HostResolver
             Backup = agent.Backup?.WithDefaultToken(agent),
         };
     }
+
+    /// <summary>Whether the agent's own site, or that of a load balancer, can forward requests to it.</summary>
+    private bool IsBehindSite(Draft draft) =>
+        draft.Level.Settings[Topologies.Site.Key] is MapValue
+        || _balancerSites.GetOrAdd(draft.Datacenter, ListBalancersWithSite).Exists(balancer =>
+            ForwardsApi(balancer, Role.Server) || ForwardsApi(balancer, Role.Client)
+                ? ForwardsApi(balancer, draft.Host.Role)
+                : draft.Host.Role == Role.Server || draft.Security.Ui is not null
+        );
+
+    private List<EffectiveLevel> ListBalancersWithSite(DatacenterEntry datacenter) =>
+        [
+            .. from host in datacenter.Hosts
+            where host.Role == Role.LoadBalancer
+            let level = EffectiveLevel.Resolve(host.Level, _levels)
+            where level.Settings[Topologies.Site.Key] is MapValue
+            select level,
+        ];
+
+    private static bool ForwardsApi(EffectiveLevel balancer, Role role) =>
+        balancer.Listeners[role.Key].ListItems<ScalarValue>().Any(listener => listener.Text is "http" or "https");
 
     private ConsulInstall Install(EffectiveLevel level, Placeholders placeholders) =>
         placeholders.Read(level.Consul, _knownInstalls, block => _installs.Read(level.Consul, block));

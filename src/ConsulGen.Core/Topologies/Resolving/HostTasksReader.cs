@@ -28,6 +28,7 @@ internal sealed class HostTasksReader(FindingBag findings)
     {
         var defaults = new Backup(span);
         var seconds = GoDuration.Seconds(block.Text("every")) ?? 0;
+        ImmutableArray<string> after = [.. block["after"].ListItems<ScalarValue>().Select(word => word.Spelling)];
         return defaults with
         {
             Source = block,
@@ -36,8 +37,9 @@ internal sealed class HostTasksReader(FindingBag findings)
             Dir = Path("dir") ?? defaults.Dir,
             TokenFile = Path("token_file"),
             TextfileDir = Path("textfile_dir") ?? defaults.TextfileDir,
-            OnEveryServer = block.Text("run_on") == "all",
-            After = [.. block["after"].ListItems<ScalarValue>().Select(word => word.Spelling)],
+            // Without a copy elsewhere, losing the leader would lose all snapshots.
+            OnEveryServer = block.Text("run_on") is { } runOn ? runOn == "all" : after.IsEmpty,
+            After = after,
         };
 
         string? Path(string key)

@@ -42,7 +42,7 @@ public sealed class TopologyResolver
             monitoring = monitoring with { HasSeparateClusters = true };
         var hosts = _inventory.Datacenters.SelectMany(HostReferences.Indexed).ToArray();
         // Each of the two threads has its own resolver. The first pass resolves what depends on one host only.
-        HostResolver[] resolvers = [new(_inventory, share: 2), new(_inventory, share: 2)];
+        HostResolver[] resolvers = [new(_inventory, monitoring, share: 2), new(_inventory, monitoring, share: 2)];
         var drafts = new Draft[hosts.Length];
         RunOnTwoThreads(hosts.Length, (half, i) =>
             drafts[i] = resolvers[half].CreateDraft(hosts[i].Datacenter, hosts[i].Host, hosts[i].Index)

@@ -125,6 +125,7 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
                 allowed.Add(AclPolicies.ForMeshGateway());
             if (needed.EnvoyJson is not null && agent.GrantsMeshWrite && !needed.IsDefault)
                 allowed.Add(AclPolicies.ForEnvoyJson());
+            allowed.AddRange(needed.Watches.Select(AclPolicies.ForWatch).OfType<AclPolicy>());
             if (needed.RunsApiGateway)
                 allowed.Add(AclPolicies.ForApiGateway());
             if (needed.Replicates)
@@ -257,6 +258,31 @@ internal static class AclPolicies
                 + Rule("node_prefix", "", "read")
                 + (agent.IsServer ? "operator = \"read\"\n" : "")
         );
+
+    /// <returns>Null if the watch needs no right.</returns>
+    /// <remarks>The endpoints are in api/watch/funcs.go. The right <c>list</c> includes <c>read</c>.</remarks>
+    public static AclPolicy? ForWatch(Watch watch)
+    {
+        var readNodes = Rule("node_prefix", "", "read");
+        var (name, rules) = watch.Type switch
+        {
+            "key" => (Text("key"), Rule("key", Text("key").TrimStart('/'), "read")),
+            "keyprefix" => (Text("prefix"), Rule("key_prefix", Text("prefix").TrimStart('/'), "list")),
+            "service" or "checks" => (Text("service"), Read("service", Text("service")) + readNodes),
+            "services" => ("", ReadNodesAndServices),
+            "agent_service" => ("", Read("service", "")),
+            "nodes" => ("", readNodes),
+            "event" => (Text("name"), Read("event", Text("name"))),
+            "connect_leaf" => (Text("service"), Rule("service", Text("service"), "write")),
+            _ => ("", ""),
+        };
+        var suffix = name == "" ? "" : "-" + NameFrom(name);
+        return rules == "" ? null : new($"watch-{watch.Type}{suffix}", "Read what a watch watches", rules);
+
+        string Text(string key) => watch.Definition.Text(key) ?? "";
+
+        static string Read(string kind, string label) => Rule(label == "" ? kind + "_prefix" : kind, label, "read");
+    }
 
     public static AclPolicy ForDns() => new(Dns, "Answer DNS queries", ReadNodesAndServices);
 

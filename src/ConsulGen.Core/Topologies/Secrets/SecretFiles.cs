@@ -26,4 +26,13 @@ public static class SecretFiles
 
     /// <summary>The key of a CA that hosts already trust, and that will replace the current one.</summary>
     public const string NextCaKey = "next-ca-key.pem";
+
+    /// <summary>Whether a path in the directory has a secret, going by its name.</summary>
+    public static bool IsSecret(string path) =>
+        path.Split('/') switch
+        {
+            [.., Tokens or Values or Previous or Retired] => true,
+            [.., "tokens" or "values", var table] => table.EndsWith(".json", StringComparison.Ordinal),
+            _ => path.EndsWith("key.pem", StringComparison.Ordinal) || Path.GetExtension(path) is ".key" or ".token",
+        };
 }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 
@@ -5,15 +6,15 @@ namespace ConsulGen.Core.Topologies;
 
 /// <summary>
 /// Divides an agent's configuration into the part in the bundle and the part with secrets, which install.sh writes to
-/// <c>secrets.json</c> on the host. Consul merges maps of several files, but appends lists. So a list or service with a
-/// secret moves as a whole.
+/// <c>secrets.json</c> on the host. A value with a secret moves as a whole, unless Consul merges its keys from several
+/// files.
 /// </summary>
 internal static class SecretSplit
 {
     /// <summary>The part of the configuration and the services that contain secrets.</summary>
     public static MapValue SecretsOf(Agent agent)
     {
-        var hidden = SecretPart(agent.Config) as MapValue ?? MapValue.Empty;
+        var hidden = Split(agent.Config, "").Hidden;
         if (!HasSecretService(agent))
             return hidden;
         var before = hidden["services"] is ListValue list ? list.Items : [];
@@ -44,28 +45,33 @@ internal static class SecretSplit
         };
 
     /// <summary>Without secrets, and without maps that had nothing else.</summary>
-    public static MapValue WithoutSecrets(MapValue map)
+    public static MapValue WithoutSecrets(MapValue config) => Split(config, "").Open;
+
+    /// <param name="prefix">That of the map's keys in <see cref="AgentKeys"/>. Null for a map with free keys.</param>
+    private static (MapValue Open, MapValue Hidden) Split(MapValue map, string? prefix)
     {
         if (!map.HoldsSecret)
-            return map;
-        var kept = ImmutableArray.CreateBuilder<Entry>(map.Entries.Length);
+            return (map, MapValue.Empty);
+        List<Entry> open = [], hidden = [];
         foreach (var entry in map.Entries)
+        {
             if (!entry.Value.HoldsSecret)
-                kept.Add(entry);
-            else if (entry.Value is MapValue inner && WithoutSecrets(inner) is { IsEmpty: false } rest)
-                kept.Add(entry with { Value = rest });
-        return MapValue.Sorted(kept.DrainToImmutable(), map.Origin);
-    }
+            {
+                open.Add(entry);
+            }
+            else if (entry.Value is MapValue inner && prefix is not null && FileMerge.MergesKeys(prefix, entry.Key))
+            {
+                var parts = Split(inner, FileMerge.FindInnerPrefix(prefix, entry.Key));
+                hidden.Add(entry with { Value = parts.Hidden });
+                if (!parts.Open.IsEmpty)
+                    open.Add(entry with { Value = parts.Open });
+            }
+            else
+            {
+                hidden.Add(entry);
+            }
+        }
 
-    private static Value? SecretPart(Value value)
-    {
-        if (!value.HoldsSecret)
-            return null;
-        if (value is not MapValue map)
-            return value;
-        return MapValue.Sorted(
-            map.Entries.Where(e => e.Value.HoldsSecret).Select(e => e with { Value = SecretPart(e.Value) ?? e.Value }),
-            map.Origin
-        );
+        return (MapValue.Sorted(open, map.Origin), MapValue.Sorted(hidden, map.Origin));
     }
 }

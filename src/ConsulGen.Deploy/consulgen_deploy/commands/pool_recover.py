@@ -40,17 +40,17 @@ def require_survivor(run: Run) -> None:
 
 
 def save_stale_snapshot(run: Run) -> None:
-    """Saves a survivor's data in the current directory.
+    """Saves a survivor's data below the current directory.
 
     It ends with an error, because the datacenter still has no leader.
     """
     datacenter = run.selection.datacenters[0]
-    path = os.path.abspath(f"{run.contract.name}-{datacenter}-stale-{run.run_id}.snap")
+    directory = os.path.abspath(f"{run.contract.name}-{datacenter}-stale-{run.run_id}")
     text = f"{datacenter} has no leader. If the lost servers still have their disks, start them, and no data is lost."
     try:
-        download_snapshot(run.connections.apis[datacenter], "snapshot?stale", path)
+        path = download_snapshot(run.connections.apis[datacenter], "snapshot?stale", directory)
     except OSError as error:
-        raise DeployError(f"Can't create {path}: {error.strerror}. Use another directory.") from None
+        raise DeployError(f"Can't create {directory}: {error.strerror}. Use another directory.") from None
     except ApiError as error:
         raise DeployError(
             f"{text} The server that answers can't save a snapshot: {error}. If another one is left, make "

@@ -56,17 +56,17 @@ def check_snapshot_file(run: Run) -> None:
 def save_current_data(run: Run, datacenter: str) -> None:
     """Saves a snapshot of the data that the restore replaces. Without SSH, it goes next to the operator's file."""
     api = run.connections.apis[datacenter]
-    path = os.path.abspath(f"{run.options.snapshot}.before-restore-{run.run_id}")
+    directory = os.path.abspath(f"{run.options.snapshot}.before-restore-{run.run_id}")
 
     def save() -> None:
         write_probe(api, run.contract.name)  # After a server has joined or left, Raft needs a write first.
-        download_snapshot(api, "snapshot", path)
+        path = download_snapshot(api, "snapshot", directory)
         run.result.notes.append(f"The data from before the restore is in {path}. It contains all tokens.")
 
     try:
         retry_snapshot(run, datacenter, save)
     except OSError as error:
-        go_on_without_snapshot(run, datacenter, f"Can't create {path}: {error.strerror}.")
+        go_on_without_snapshot(run, datacenter, f"Can't create {directory}: {error.strerror}.")
 
 
 def restore_file(run: Run, datacenter: str) -> None:

@@ -21,7 +21,8 @@ internal sealed class PlaintextSecretInKey : LintRule
                 $"A secret is in plain text in {place} of {document}, so it would also be in the generated files "
                     + $"and in Git.",
                 "Use a placeholder that the application fills in, or encrypt the secret. Or remove this key, and "
-                    + "write it with `consul kv put`."
+                    + "write it with `consul kv put`. If it is no secret, add "
+                    + "`# consulgen:ignore plaintext-secret-in-key REASON` here."
             );
         }
     }

@@ -15,7 +15,7 @@ inventory: |
       clients:
         agent: { auto_encrypt: { tls: true } }
         hosts: { c1: { address: 10.0.0.9 } }
-  prometheus: { scrape_agents: true, alerts: true }
+  prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
 series:
   - series: 'up{datacenter="dc1", instance="10.0.0.1:8500", job="consul", node="s1", role="server"}'
     values: 1x40

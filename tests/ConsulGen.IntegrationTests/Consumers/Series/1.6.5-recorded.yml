@@ -6,7 +6,7 @@ inventory: |
   datacenters:
     dc1:
       servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
-  prometheus: { scrape_agents: true, alerts: true }
+  prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
 series:
   - series: 'up{datacenter="dc1", instance="10.0.0.1:8500", job="consul", node="s1", role="server"}'
     values: 1x43

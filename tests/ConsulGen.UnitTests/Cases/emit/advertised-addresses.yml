@@ -125,5 +125,6 @@ prometheus:
   address: 10.9.0.91
   scrape_agents: true
   alerts: true
+  alertmanagers: []
   dashboard: true
   jobs: { exits: { tags: [metrics] } }

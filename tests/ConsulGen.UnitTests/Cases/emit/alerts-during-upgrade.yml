@@ -24,6 +24,7 @@ datacenters:
 prometheus:
   scrape_agents: true
   alerts: true
+  alertmanagers: []
   scrape_interval: 20s
   jobs:
     "node-$1": { tags: [node] }

@@ -7,5 +7,5 @@ datacenters:
   dc1:
     servers: { hosts: { s1: { address: 10.0.0.1, agent: { ports: { grpc: 8502 } } } } }
     load_balancers: { listeners: { servers: [grpc, dns] }, hosts: { lb1: { address: 10.0.2.1 } } }
-prometheus: { scrape_agents: true, alerts: true }
+prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
 lint: { ignore: { single-server: the topic, api-without-acl: another topic } }

@@ -16,5 +16,5 @@ datacenters:
     servers:
       backup: true
       hosts: { c1: { address: 10.2.0.1, agent: { client_addr: 10.2.9.1 } } }
-prometheus: { scrape_agents: true, alerts: true, scrape_interval: 30s }
+prometheus: { scrape_agents: true, alerts: true, alertmanagers: [], scrape_interval: 30s }
 lint: { ignore: { single-server: a short snapshot, api-without-acl: another topic, alert-without-metric: 2.0.2 has no Raft metrics } }

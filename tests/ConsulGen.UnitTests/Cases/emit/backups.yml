@@ -23,5 +23,5 @@ datacenters:
       hosts:
         "t[1:3]": { address: "10.62.0.[1:3]" }
 secrets: { agent: { file: /etc/consul.d/agent.token } }
-prometheus: { alerts: true, scrape_agents: true, scrape_interval: 10s, token_file: /etc/prometheus/consul.token }
+prometheus: { alerts: true, alertmanagers: [], scrape_agents: true, scrape_interval: 10s, token_file: /etc/prometheus/consul.token }
 lint: { ignore: { scrape-unreachable-agent: "a proxy on the host" } }

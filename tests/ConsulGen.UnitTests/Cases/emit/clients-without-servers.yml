@@ -9,5 +9,5 @@ datacenters:
     clients:
       agent: { retry_join: [consul.example.org], client_addr: 0.0.0.0 }
       hosts: { c1: { address: 10.0.1.1 } }
-prometheus: { scrape_agents: true, alerts: true }
+prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
 lint: { ignore: { api-without-acl: another topic } }

@@ -83,4 +83,5 @@ prometheus:
   address: 10.9.0.91
   scrape_agents: true
   alerts: true
+  alertmanagers: []
   jobs: { storefront: { tags: [metrics] } }

@@ -21,4 +21,4 @@ datacenters:
           envoy: true
           services: { web: { port: 80, tags: [metrics], connect: { sidecar_service: {} } } }
           apps: { nomad-client: {}, vault: {}, patroni: { scope: db }, traefik: {}, consul-template: {} }
-prometheus: { scrape_agents: true, alerts: true, jobs: { web: { tags: [metrics] } } }
+prometheus: { scrape_agents: true, alerts: true, alertmanagers: [], jobs: { web: { tags: [metrics] } } }

@@ -10,5 +10,5 @@ datacenters:
     servers: { hosts: { "e[1:3]": { address: "192.0.2.[1:3]", zone: "z[1:3]" } } }
   west:
     servers: { hosts: { "w[1:3]": { address: "198.51.100.[1:3]", zone: "z[1:3]" } } }
-prometheus: { token_file: "/etc/prometheus/${datacenter}.token", jobs: { node: { tags: [metrics] } }, scrape_agents: true, alerts: true }
+prometheus: { token_file: "/etc/prometheus/${datacenter}.token", jobs: { node: { tags: [metrics] } }, scrape_agents: true, alerts: true, alertmanagers: [] }
 lint: { ignore: { public-address-without-firewall: a short snapshot, lookup-finds-nothing: no instance is needed here } }

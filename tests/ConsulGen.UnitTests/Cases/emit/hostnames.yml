@@ -103,4 +103,5 @@ prometheus:
   scrape_agents: true
   blackbox: probes.example.org:9117
   alerts: true
+  alertmanagers: []
   jobs: { carts: { tags: [metrics] } }

@@ -135,5 +135,6 @@ prometheus:
   scrape_interval: 31s
   blackbox: "[fd00:9::92]:9116"
   alerts: true
+  alertmanagers: []
   dashboard: true
   jobs: { storefront: { tags: [metrics], metrics_path: "/stats?unit=ms" } }

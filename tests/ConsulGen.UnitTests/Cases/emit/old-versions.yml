@@ -94,5 +94,6 @@ prometheus:
   address: 10.9.0.91
   scrape_agents: true
   alerts: true
+  alertmanagers: []
   dashboard: true
   jobs: { storefront: { tags: [metrics] } }

@@ -7,5 +7,5 @@ federation: none
 backup: true
 templates: { alerts.yml: alerts.liquid }
 datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
-prometheus: { scrape_agents: true, alerts: true }
+prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
 lint: { ignore: { api-without-acl: another topic } }

@@ -12,7 +12,7 @@ datacenters:
     clients: { groups: { workers: { pool: {} } } }
   dc2:
     servers: { hosts: { s2: { address: 10.1.0.1, consul: { version: 2.0.2 } } } }
-prometheus: { alerts: true, jobs: { web: { tags: [web] } } }
+prometheus: { alerts: true, alertmanagers: [], jobs: { web: { tags: [web] } } }
 lint:
   ignore:
     alert-without-metric: the topic

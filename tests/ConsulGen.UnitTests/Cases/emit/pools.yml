@@ -37,4 +37,4 @@ datacenters:
           services:
             # consulgen:ignore check-not-probed the snapshot shows that a pool gets no probe
             web: { port: 80, checks: [{ http: "http://${address}/", interval: 10s }] }
-prometheus: { address: 10.0.9.1, scrape_agents: true, alerts: true, blackbox: "127.0.0.1:9115" }
+prometheus: { address: 10.0.9.1, scrape_agents: true, alerts: true, alertmanagers: [], blackbox: "127.0.0.1:9115" }

@@ -4,5 +4,5 @@ consul: { version: 1.21.4 }
 imported: true
 agent: { client_addr: 0.0.0.0 }
 datacenters: { dc1: { servers: { hosts: { "s[1:2]": { address: "10.0.0.[1:2]" } } } } }
-prometheus: { scrape_agents: true, alerts: true }
+prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
 lint: { ignore: { even-server-count: shows its alerts, api-without-acl: there are no secrets } }

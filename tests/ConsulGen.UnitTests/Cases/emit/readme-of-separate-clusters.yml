@@ -15,5 +15,5 @@ datacenters:
     servers: { hosts: { a1: { address: 10.0.0.1 } } }
     clients: { hosts: { own: { address: 10.0.1.1 }, renewed: { address: 10.0.1.2, tls: { clients: auto_encrypt } } } }
   b: { servers: { hosts: { b1: { address: 10.1.0.1 } } } }
-prometheus: { scrape_agents: true, alerts: true, ca_file: /etc/prometheus/consul-ca.pem }
+prometheus: { scrape_agents: true, alerts: true, alertmanagers: [], ca_file: /etc/prometheus/consul-ca.pem }
 lint: { ignore: { single-server: a short snapshot } }

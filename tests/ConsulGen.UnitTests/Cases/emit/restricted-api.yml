@@ -94,4 +94,5 @@ prometheus:
   cert_file: /etc/watcher/own.pem
   key_file: /etc/watcher/own.key
   alerts: true
+  alertmanagers: []
   jobs: { lobbies: { tags: [metrics] } }

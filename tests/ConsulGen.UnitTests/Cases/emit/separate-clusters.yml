@@ -83,4 +83,4 @@ datacenters:
         own-c:
           address: 10.24.1.91
           agent: { bind_addr: 10.24.1.92, tls: { defaults: { cert_file: /etc/all.pem, key_file: /etc/all.key } } }
-prometheus: { address: 10.9.0.91, scrape_agents: true, alerts: true }
+prometheus: { address: 10.9.0.91, scrape_agents: true, alerts: true, alertmanagers: [] }

@@ -1,7 +1,7 @@
 # 2.0.2 to 2.0.4 do not measure Raft, which two of the alerts read; of an agent without a release nobody knows.
 lint: { ignore: { single-server: "each stands for itself" } }
 agent: { data_dir: "/opt/${node_name}", client_addr: 0.0.0.0, retry_join_wan: null }
-prometheus: { scrape_agents: true, alerts: true }
+prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
 datacenters:
   dc1: { servers: { consul: { version: 2.0.1 }, hosts: { s0: { address: 10.0.0.1 } } } }
   dc2: { servers: { consul: { version: 2.0.2 }, hosts: { s1: { address: 10.0.1.1 } } } }

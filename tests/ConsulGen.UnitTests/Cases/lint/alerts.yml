@@ -1,5 +1,5 @@
 # The longest prefix decides: what the alerts read comes from dc3, and from clients it is not needed.
-prometheus: { scrape_agents: true, alerts: true }
+prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
 agent: { client_addr: 0.0.0.0 }
 datacenters:
   dc1: { servers: { agent: { telemetry: { metrics_prefix: acme } }, hosts: { "a[1:3]": { address: "10.0.0.[1:3]" } } } }

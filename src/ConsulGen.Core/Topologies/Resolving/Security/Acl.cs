@@ -95,6 +95,7 @@ internal sealed class AgentTokens
     {
         if (presets.Acl is not { } preset)
             return agent;
+        agent = AddToWatches(agent, preset, declared);
         // In older versions, the tokens also depend on the host's services, so the last result can't be reused.
         if (!agent.Version.Has(Feature.FileServiceToken))
             return AddTo(agent, preset, declared);
@@ -146,6 +147,24 @@ internal sealed class AgentTokens
         }
 
         return WithAcl(agent, acl);
+    }
+
+    /// <summary>
+    /// Gives a token to each watch that has none, unless the inventory has a default token, which a watch then uses, or
+    /// somebody else creates the tokens.
+    /// </summary>
+    private static Agent AddToWatches(Agent agent, MapValue preset, MapValue declared)
+    {
+        if (agent.Config["watches"] is not ListValue watches || AreRemoved(preset) || AreRemoved(declared.Map("acl")))
+            return agent;
+        var issuesTokens = (agent.IssuesTokens ?? agent.IsManaged) && agent.Version.Has(Feature.ChosenTokenSecrets);
+        if (!issuesTokens || agent.Acl is not { IsOn: true, HasDefaultToken: false })
+            return agent;
+        var token = new SecretValue(GeneratedSecrets.Watches) { Origin = preset.Origin };
+        var withTokens = watches.With([
+            .. watches.Items.Select(w => w is MapValue map && !new Watch(map).HasToken ? AddToken(map, token) : w),
+        ]);
+        return agent with { Config = agent.Config.Select(e => e.Key == "watches" ? withTokens : e.Value) };
     }
 
     private static Agent WithAcl(Agent agent, MapValue acl) =>

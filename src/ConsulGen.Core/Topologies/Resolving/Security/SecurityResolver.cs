@@ -48,6 +48,8 @@ internal sealed class SecurityResolver(
             presets = WebUi.Resolve(ui, blocks.Tls, agent);
         else if (site is not null)
             presets = WebUi.Enable(site, agent).Generated;
+        if (host.Scraper is { } prometheus && blocks is { Ui: null, Tls: { } encryption, Acl: { } rights })
+            presets = Merge.Maps(presets, NetworkApi.OpenForPrometheus(prometheus, encryption, rights, agent));
         if (blocks.Gossip is { } gossip)
             presets = Merge.Maps(presets, Gossip.Resolve(gossip, agent));
         if (blocks.Tls is { } tls)
@@ -153,6 +155,7 @@ public readonly record struct AgentSecurity(
 /// <param name="GrpcTls">Like <paramref name="Grpc"/>.</param>
 /// <param name="HasIP">Whether its address is an IP address and not a name.</param>
 /// <param name="ClientAddress">The agent's client_addr after expansion. Empty if it isn't set.</param>
+/// <param name="Scraper">The <c>prometheus</c> block, if Prometheus scrapes the agent from another machine.</param>
 public readonly record struct HostSecurity(
     bool IsServer,
     ConsulVersion Version,
@@ -162,5 +165,6 @@ public readonly record struct HostSecurity(
     bool HasIP,
     bool IsLoopback,
     string ClientAddress,
-    string? Primary
+    string? Primary,
+    MapValue? Scraper = null
 );

@@ -67,23 +67,8 @@ public static class WebUi
         var isEncrypted = tls is null
             ? keys.IsSet("tls.defaults.cert_file") || keys.IsSet("tls.https.cert_file")
             : tls.Flag("https") is not false;
-        if (isEncrypted)
-            Tls.AddHttps(keys, block, agent, Tls.RequestsCertificate(tls, agent));
-        if (agent.Host.ClientAddress.Length > 0)
-            return keys.Generated;
-        var binds = ScalarValue.From(ChooseBinds(agent));
-        keys.Add(isEncrypted ? "addresses.https" : "addresses.http", keys.DerivedFrom(null, binds));
+        NetworkApi.Open(keys, block, tls, agent, isEncrypted);
         return keys.Generated;
-    }
-
-    private static string ChooseBinds(AgentSecurity agent)
-    {
-        // Don't add 127.0.0.1 to a loopback address, because Consul rejects an address that is listed twice.
-        if (agent.Host.IsLoopback)
-            return "${address}";
-        // If the host has a DNS name or its own bind_addr, its address may be on none of its interfaces. Listen on all
-        // of them then.
-        return agent.Host.HasIP && agent.Declared["bind_addr"] is null ? "127.0.0.1 ${address}" : "0.0.0.0";
     }
 
     /// <summary>The host's firewall, with the sources in <c>ui.allow</c> added to those of the UI's port.</summary>

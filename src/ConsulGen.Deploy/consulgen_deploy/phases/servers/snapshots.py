@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import shutil
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
@@ -9,7 +10,7 @@ from pathlib import Path
 from ...consul.api import Api, call
 from ...consul.raft import write_probe
 from ...hosts.direct import DirectTransport
-from ...hosts.relay import DIRECTORY, INSUFFICIENT_STORAGE, removed_after_failure
+from ...hosts.relay import DIRECTORY, INSUFFICIENT_STORAGE
 from ...model.errors import ApiError, CantWrite, DeployError, TimedOut
 from ...model.options import NO_SNAPSHOT
 from ...policy.differences import describe_missing_data
@@ -68,18 +69,25 @@ def save_on_server(run: Run, datacenter: str, name: str) -> None:
     run.operator.show(f"{datacenter}: saved a snapshot on {place} as {response.body}")
 
 
-def download_snapshot(api: Api, endpoint: str, path: str) -> None:
-    """Downloads a snapshot through `deploy.api`, into a new file that only its owner can read.
+def download_snapshot(api: Api, endpoint: str, directory: str) -> str:
+    """Downloads a snapshot through `deploy.api`, and returns its path. Raises OSError or ApiError.
 
-    Raises OSError or ApiError.
+    A snapshot has all tokens, so it gets a new directory that only its owner can open, and that Git ignores.
     """
-    os.close(os.open(path, os.O_CREAT | os.O_EXCL, 0o600))
-    with removed_after_failure(path):
+    path = os.path.join(directory, "consul.snap")
+    os.mkdir(directory, 0o700)
+    try:
+        Path(directory, ".gitignore").write_text("# The snapshot has all tokens and keys.\n*\n", "utf-8")
+        os.close(os.open(path, os.O_CREAT | os.O_EXCL, 0o600))
         [response] = api.send(call("GET", endpoint, snapshot_name=path))
         if response.status == INSUFFICIENT_STORAGE:
             raise OSError(None, response.body)
         if not response.ok:
             raise ApiError(f"{api.transport.name} can't save a snapshot: {response}")
+    except BaseException:
+        shutil.rmtree(directory)
+        raise
+    return path
 
 
 def retry_snapshot(run: Run, datacenter: str, save: Callable[[], None]) -> None:

@@ -1,0 +1,150 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Cli;
+
+/// <summary>Finds the plain secrets that Git tracks or would add.</summary>
+internal static partial class SecretLeaks
+{
+    private const string IgnoreFile = ".gitignore";
+    private const string IgnoreAll = "# Plain secrets. ConsulGen deletes this file when it encrypts them.\n*\n";
+
+    /// <summary>The files of a directory of secrets that Git stores in plain text, as paths from there.</summary>
+    /// <remarks>It reads Git's index and objects, so it follows no link that a pull request has added.</remarks>
+    private static List<string> ListTrackedPlainFiles(string directory, string inventory)
+    {
+        if (LinkPolicy.WorkTreeOf(inventory) is not { } root || !LinkPolicy.IsBelow(Path.GetFullPath(directory), root))
+            return [];
+        var repository = GitRepository.Find(directory)!;
+        return
+        [
+            .. from entry in repository.ListTracked(directory)
+            where entry.Kind == GitKind.File && IsPlainSecret(entry, repository)
+            select LocalPath.GetRelativePath(directory, Path.Join(repository.Root, entry.Path)),
+        ];
+    }
+
+    /// <summary>The problem for <c>check</c> and <c>secrets --check</c>. Null if Git tracks no plain secret.</summary>
+    public static (string Message, string Advice)? FindLeak(SecretsArguments secrets, CliContext context)
+    {
+        const string Rotate = "If you have pushed them, replace the secrets with `consulgen secrets --rotate all`.";
+        var directory = secrets.Directory;
+        if (ListTrackedPlainFiles(directory, secrets.Inventory) is [_, ..] plain)
+            return (
+                $"Git tracks plain secrets in {directory}: {HostNames.Short(plain)}.",
+                $"Encrypt them with `--vault-password-file FILE`, and commit them. Or run `git rm -r --cached "
+                    + $"{Shell.Word(directory)}`. {Rotate}"
+            );
+        if (!SecretsInGit.IsCommitted(directory, secrets.Inventory))
+            return null;
+        var repository = GitRepository.Find(directory)!;
+        foreach (var file in VaultPasswords.ListPlainFiles(secrets.VaultPasswordFile, context))
+            if (GitRepository.Find(file)?.Root == repository.Root)
+                if (repository.ListTracked(file).Any(entry => IsStoredPlain(entry, repository)))
+                    return (
+                        $"Git tracks the Vault password {file} together with the secrets in {directory}.",
+                        $"Run `git rm --cached {Shell.Word(file)}`, and add that file to .gitignore. {Rotate}"
+                    );
+        return null;
+    }
+
+    /// <summary>
+    /// Returns the update with a .gitignore that hides plain secrets, until Ansible Vault or a filter encrypts them.
+    /// </summary>
+    public static SecretsUpdate UpdateIgnoreFile(SecretsUpdate update, string directory, bool isEncrypted)
+    {
+        var path = Path.Join(directory, IgnoreFile);
+        var files = update.Files.ToDictionary();
+        if (isEncrypted && File.Exists(path) && File.ReadAllText(path) == IgnoreAll)
+            files[IgnoreFile] = null;
+        else if (!isEncrypted && !File.Exists(path) && NeedsIgnoreFile())
+            files[IgnoreFile] = IgnoreAll;
+        return update with { Files = files };
+
+        // A directory outside of a repository can become a part of one.
+        bool NeedsIgnoreFile() =>
+            GitRepository.Find(directory) is { } repository
+                ? ListExposed(repository, directory, update.PlainFiles).Count > 0
+                : files.Count > 0;
+    }
+
+    /// <summary>Why <c>git add .</c> would leak a secret after the update. Null if it wouldn't.</summary>
+    /// <param name="passwordFiles">Those of Ansible Vault. Empty unless the secrets are encrypted.</param>
+    public static string? FindRefusal(SecretsUpdate update, string directory, IEnumerable<string> passwordFiles)
+    {
+        if (GitRepository.Find(directory) is not { } repository)
+            return null;
+        var exposed = ListExposed(repository, directory, update.PlainFiles);
+        var tracked = repository.ListTracked(directory).Select(entry => entry.Path).ToHashSet();
+        var committed = exposed.FindAll(file => tracked.Contains(repository.Relative(Path.Join(directory, file))));
+        if (committed.Count > 0)
+            return $"Git tracks files in {directory} that would have plain secrets: {HostNames.Short(committed)}. Add "
+                + $"--vault-password-file FILE, or run: {Shell.Line("git", "rm", "-r", "--cached", directory)}";
+        if (exposed.Count > 0 && update.Files.GetValueOrDefault(IgnoreFile) is null)
+            return $"Git would commit plain secrets in {directory}: {HostNames.Short(exposed)}. Add "
+                + $"--vault-password-file FILE, or add the line * to {LocalPath.Join(directory, IgnoreFile)}.";
+
+        var sameRepository = passwordFiles.Where(file => GitRepository.Find(file)?.Root == repository.Root);
+        if (ListExposed(repository, ".", [.. sameRepository]) is not [var password, ..])
+            return null;
+        var isHidden = !update.Files.ContainsKey(IgnoreFile)
+            && tracked.Count == 0
+            && repository.FindIgnored([Path.Join(directory, SecretFiles.StateKey)]).Count > 0;
+        return isHidden
+            ? null
+            : $"Git would commit the Vault password {password} together with the secrets in {directory}. Move that "
+                + "file out of the repository. Or add it to .gitignore, and remove it from Git.";
+    }
+
+    /// <summary>The files that Git neither ignores nor encrypts with a filter. They needn't exist.</summary>
+    private static List<string> ListExposed(GitRepository repository, string directory, IReadOnlyList<string> files)
+    {
+        if (files.Count == 0)
+            return [];
+        var ignored = repository.FindIgnored(files.Select(PathOf)).Select(match => match.Path).ToHashSet();
+        var isInstalled = new Dictionary<string, bool>();
+        return [.. files.Where(file => IsExposed(repository.Relative(PathOf(file))))];
+
+        string PathOf(string file) => Path.Combine(directory, file);
+
+        // Without its program, a filter stores the file as it is.
+        bool IsExposed(string path) =>
+            !ignored.Contains(path)
+            && (FindEncryptingFilter(repository, path) is not { } filter || !isInstalled.GetOrAdd(filter, HasProgram));
+
+        bool HasProgram(string filter) =>
+            (repository.Query("config", "--get", $"filter.{filter}.clean")
+                ?? repository.Query("config", "--get", $"filter.{filter}.process")) is not null;
+    }
+
+    /// <summary>LFS only stores a file elsewhere.</summary>
+    private static string? FindEncryptingFilter(GitRepository repository, string relative) =>
+        repository.FindFilter(relative) is { } filter and not "lfs" ? filter : null;
+
+    private static bool IsPlainSecret(GitEntry entry, GitRepository repository)
+    {
+        if (SecretFiles.IsSecret(entry.Path))
+            return IsStoredPlain(entry, repository);
+        // Each host has a certificate, and reading all of them would take long.
+        if (entry.Path.EndsWith(".pem", StringComparison.Ordinal) || Path.GetFileName(entry.Path) == SecretFiles.Index)
+            return false;
+        return repository.ReadStored(entry.Hash, Limits.Bytes).AsSpan().IndexOf("PRIVATE KEY-----"u8) >= 0;
+    }
+
+    /// <summary>Whether the stored bytes have no known form of encryption, and no filter has changed them.</summary>
+    private static bool IsStoredPlain(GitEntry entry, GitRepository repository)
+    {
+        if (repository.ReadStored(entry.Hash, Limits.Bytes) is not { Length: > 0 } stored)
+            return false;
+        if (stored.Contains((byte)0) || EncryptedText().IsMatch(Encoding.UTF8.GetString(stored)))
+            return false;
+        if (FindEncryptingFilter(repository, entry.Path) is null)
+            return true;
+        return repository.ReadFiltered(entry, Limits.Bytes).AsSpan().SequenceEqual(stored);
+    }
+
+    /// <summary>Ansible Vault, OpenSSL in Base64, age, PGP and SOPS. git-crypt writes bytes that are no text.</summary>
+    [GeneratedRegex(@"\A(\$ANSIBLE_VAULT;|U2FsdGVk|age-encryption|-----BEGIN (AGE ENC|PGP MESSAGE))|ENC\[AES256_GCM,")]
+    private static partial Regex EncryptedText();
+}

@@ -1,0 +1,115 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Lint;
+
+/// <remarks>
+/// A finding in a file points to the file's entry and not into its text, because a report prints that line.
+/// </remarks>
+public sealed class SecretInBundle : LintRule
+{
+    private const string Consequence = "so it would also be in the generated files and in Git";
+    private const string FalseAlarm = "If it is no secret, add `# consulgen:ignore secret-in-bundle REASON` here.";
+
+    /// <summary>Reports the secrets in the team's own files and commands, as each host gets them.</summary>
+    public override void Check(Topology topology, Report report)
+    {
+        report = OncePerPosition(report);
+        foreach (var (span, name, text, help) in ListTexts(topology))
+            if (DocumentSecret.Find(text).FirstOrDefault() is { } secret)
+                report(
+                    span,
+                    $"A secret is in plain text in line {secret.Line} of {name}, {Consequence}.",
+                    $"{help} {FalseAlarm}"
+                );
+    }
+
+    /// <summary>
+    /// Searches the bytes of the bundle for the secrets that no other finding is about, from whichever key they come.
+    /// It renders nothing if there are none.
+    /// </summary>
+    /// <returns>Whether it found one.</returns>
+    public static bool SearchBundle(Topology topology, List<WrittenSecret> written, FindingBag findings)
+    {
+        if (written.Count == 0)
+            return false;
+        var reportedLines = findings.Findings.Where(f => f.Rule == "plaintext-secret").Select(f => LineOf(f.Span));
+        var checkedTexts = ListTexts(topology).Select(own => own.Text).Concat(topology.KvPairs.Select(p => p.Value));
+        var known = checkedTexts.SelectMany(DocumentSecret.Find).Select(secret => secret.Text).ToHashSet();
+        var wanted = written.Where(secret => !known.Contains(secret.Text)).ExceptBy(reportedLines, s => LineOf(s.Span));
+
+        var found = FindInBundle(topology, [.. wanted]);
+        foreach (var (secret, path) in found)
+            findings.Add(
+                "secret-in-bundle",
+                secret.Span,
+                $"This value puts a secret in plain text into `{path}`, which you commit to Git.",
+                $"Put the secret into a file on the host with your own tools, and name only that file. {FalseAlarm}"
+            );
+        return found.Count > 0;
+
+        static (SourceText?, int) LineOf(SourceSpan span) => (span.Source, span.Line);
+    }
+
+    /// <returns>Each secret that a file has, with the first such path in ordinal order.</returns>
+    private static List<(WrittenSecret Secret, string Path)> FindInBundle(Topology topology, List<WrittenSecret> wanted)
+    {
+        if (wanted.Count == 0)
+            return [];
+        var parts = wanted.Select(secret => secret.PlainPart).Distinct().ToArray();
+        var search = SearchValues.Create(parts, StringComparison.Ordinal);
+        var hits = new ConcurrentBag<(string Part, string Path)>();
+        var bundle = BundleBuilder.Build(topology);
+        ParallelWork.For(bundle.Parts, index =>
+        {
+            foreach (var file in bundle.Part(index).Where(file => file.Text.AsSpan().ContainsAny(search)))
+                foreach (var part in parts.Where(part => file.Text.Contains(part, StringComparison.Ordinal)))
+                    hits.Add((part, file.Path));
+        });
+        var paths = hits.ToLookup(hit => hit.Part, hit => hit.Path);
+        return
+        [
+            .. from secret in wanted
+            where paths.Contains(secret.PlainPart)
+            select (secret, paths[secret.PlainPart].Min(StringComparer.Ordinal)!),
+        ];
+    }
+
+    private static IEnumerable<OwnText> ListTexts(Topology topology) =>
+        topology.Managed.Hosts.SelectMany(host => ListTexts(host, topology)).Distinct();
+
+    private static IEnumerable<OwnText> ListTexts(Host host, Topology topology)
+    {
+        foreach (var (file, text) in topology.GetCustomFiles(host))
+            yield return new(
+                file.Span,
+                $"the file `{file.Name}`",
+                text,
+                "Remove this entry, and put the file on the host with your own tools."
+            );
+        if (host is not Agent agent)
+            yield break;
+        if (agent.Apps.Any(app => app.Settings["files"] is not null))
+            foreach (var own in AppFile.ListFor(agent, topology).Where(file => file.IsOwn))
+                yield return new(
+                    own.App.Span,
+                    $"the app's file `{Path.GetFileName(own.File.Path)}`",
+                    own.File.Content.Text,
+                    "Let the app read the secret from another file, which you put on the host with your own tools."
+                );
+        if (agent.ActiveBackup is { After.IsEmpty: false } backup)
+            yield return new(
+                backup.SpanOf("after"),
+                "`backup.after`",
+                string.Join(' ', backup.After),
+                "Let the command read the secret from a file that you put on the host, such as with `curl --netrc`."
+            );
+    }
+
+    /// <summary>A text of the team that goes into the bundle unchanged.</summary>
+    private sealed record OwnText(SourceSpan Span, string Name, string Text, string Help);
+}

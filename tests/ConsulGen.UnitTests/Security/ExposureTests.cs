@@ -1,0 +1,144 @@
+namespace ConsulGen.Tests.Security;
+
+/// <summary>A cluster is open only if the inventory says so.</summary>
+public sealed class ExposureTests
+{
+    private const string Secure = "gossip: true\ntls: true\nacl: true\n";
+    private const string OpenApi = "agent: { client_addr: 0.0.0.0 }\n";
+    private const string Site =
+        "server_name: c.example.org, ssl_certificate: /etc/c.pem, ssl_certificate_key: /etc/c.key";
+
+    [Theory]
+    [InlineData("", "", "acl-undecided")]
+    [InlineData("gossip: true\ntls: { verify: outgoing }", "", "acl-undecided")]
+    [InlineData($"gossip: true\ntls: true\n{OpenApi}", "", "acl-undecided")]
+    [InlineData("tls: true\nagent: { client_addr: '{{ GetPrivateIP }}' }", "", "acl-undecided")]
+    [InlineData("firewall: nftables", "networks: [10.0.0.0/16]", "acl-undecided")]
+    [InlineData("agent: { acl: { default_policy: deny } }", "", "acl-undecided")]
+    [InlineData("acl: false", "", null)]
+    [InlineData("acl: { enabled: false }", "", null)]
+    [InlineData($"acl: false\n{OpenApi}", "", null)]
+    [InlineData("", "acl: false", null)]
+    [InlineData("gossip: true\ntls: true", "", null)]
+    [InlineData("firewall: nftables", "", null)]
+    [InlineData("acl: false\nagent: { client_addr: 0.0.0.0, enable_script_checks: true }", "", "remote-script-checks")]
+    [InlineData("acl: false\nagent: { disable_remote_exec: false }", "", "remote-exec-without-token")]
+    [InlineData(
+        "acl: { anonymous: { policies: [web] }, policies: { web: { service: { web: write } } } }\n"
+            + "agent: { client_addr: 0.0.0.0, enable_script_checks: true }",
+        "",
+        "remote-script-checks"
+    )]
+    [InlineData(Secure + OpenApi, "", "api-unencrypted")]
+    [InlineData($"{Secure}agent: {{ addresses: {{ http: '{{{{ GetPrivateIP }}}}' }} }}", "", "api-unencrypted")]
+    [InlineData($"{Secure}{OpenApi}lint: {{ ignore: {{ api-unencrypted: old apps }} }}", "", null)]
+    [InlineData($"{Secure}{OpenApi}firewall: nftables", "", null)]
+    [InlineData($"{Secure}agent: {{ client_addr: 127.0.0.1 169.254.1.1 }}", "", null)]
+    [InlineData($"{Secure}ui: true", "consul: { version: 1.16.7 }", "default-token-exposed")]
+    [InlineData(Secure, "consul: { version: 1.16.7 }", null)]
+    public void an_open_port_needs_a_decision(string top, string datacenter, string? error) =>
+        Assert.Equal(error is null ? [] : [error], ListErrors(Write(top, datacenter)));
+
+    [Theory]
+    [InlineData("allow: [10.9.0.0/16]", "listeners: { servers: [https] }", true)]
+    [InlineData("auth_basic_user_file: /etc/users", "listeners: { servers: [https] }", true)]
+    [InlineData("deny_paths: [/v1/agent/]", "listeners: { servers: [https] }", true)]
+    [InlineData("allow: [10.9.0.0/16]", "listeners: { servers: [https] }, firewall: nftables", true)]
+    [InlineData(
+        "allow: [10.9.0.0/16]",
+        "listeners: { servers: [https] }, firewall: { tool: nftables, allow: { https: [any] } }",
+        false
+    )]
+    [InlineData("allow: [10.9.0.0/16]", "zone: null", false)]
+    [InlineData("listen: 443", "listeners: { servers: [https] }", false)]
+    public void a_listener_does_not_get_around_a_site(string site, string balancer, bool isRefused)
+    {
+        var inventory = Write($"{Secure}ui: true", WriteBalancer($"site: {{ {Site}, {site} }}, {balancer}"));
+        Assert.Equal(isRefused ? ["restriction-bypassed"] : [], ListErrors(inventory));
+    }
+
+    [Theory]
+    [InlineData("listeners: { servers: [https] }")]
+    [InlineData($"site: {{ {Site} }}")]
+    public void a_load_balancer_does_not_get_around_ui_allow(string balancer)
+    {
+        var inventory = Write($"{Secure}firewall: nftables\nui: {{ allow: [10.9.0.0/16] }}", WriteBalancer(balancer));
+        Assert.Equal(["restriction-bypassed"], ListErrors(inventory));
+    }
+
+    [Fact]
+    public void a_site_reaches_the_servers_without_a_listener()
+    {
+        var balancer = WriteBalancer($"site: {{ {Site}, allow: [10.9.0.0/16] }}");
+        var compilation = Inputs.CompileExactly(Write($"{Secure}firewall: nftables\nui: true", balancer));
+
+        Assert.Empty(compilation.Findings.Select(Inputs.Show));
+        Assert.Equal(
+            [("port 8501 of s1", Audience.Members), ("the site on lb1", Audience.Listed)],
+            from path in compilation.Topology!.Effects.AccessPaths
+            where path is { IsApi: true, Agent.Name: "s1" }
+            select (path.Describe(), path.Audience)
+        );
+        var files = Inputs.Built(compilation).Files.Where(file => file.Path.Contains("lb1/", StringComparison.Ordinal));
+        Assert.DoesNotContain(files, file => Regex.IsMatch(file.Text, "listen .*8501"));
+        Assert.Contains(files, file => file.Text.Contains("server 10.0.0.3:8501", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("", "acl: false")]
+    [InlineData("deploy: { vendor: true }", "acl: false")]
+    public void the_missing_line_is_no_change(string old, string next)
+    {
+        using var scratch = new ScratchDirectory();
+        var kept = old.StartsWith("deploy", StringComparison.Ordinal) ? old + "\n" : "";
+        var before = scratch.WriteExactly("old/prod.yml", Write(old));
+        var after = scratch.WriteExactly("prod.yml", Write(kept + next));
+
+        Assert.Equal(1, Tool.Run("lint", before).ExitCode);
+        var plan = Tool.Run("plan", before, after, "--detailed-exitcode");
+        Assert.Equal((0, "No change."), (plan.ExitCode, plan.Out.Split('\n')[0]));
+        Assert.DoesNotContain("error", plan.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void a_change_from_deny_to_allow_is_blocked() =>
+        Assert.Equal(
+            Verdict.Blocked,
+            RiskPage.Plan(Write("acl: true"), Write("acl: { default_policy: allow }")).Verdict
+        );
+
+    [Theory]
+    [InlineData("2019-12-31", 0)]
+    [InlineData("2020-02-01", 1)]
+    public void an_acceptance_expires_by_the_clock(string today, int exitCode)
+    {
+        using var scratch = new ScratchDirectory();
+        const string Risks = "risks: [{ accept: protection-removed, reason: a test, until: 2020-01-31 }]\n";
+        var before = scratch.Write("old/prod.yml", Write(Risks + "acl: true"));
+        var after = scratch.Write("prod.yml", Write(Risks + "acl: { default_policy: allow }"));
+
+        var clock = new StoppedClock(DateTimeOffset.Parse(today + "T12:00Z", CultureInfo.InvariantCulture));
+        Assert.Equal(exitCode, Tool.RunIn([], ["plan", before, after], clock).ExitCode);
+    }
+
+    private static string WriteBalancer(string keys) =>
+        $"load_balancers: {{ {keys}, hosts: {{ lb1: {{ address: 10.0.0.11 }} }} }}";
+
+    private static string Write(string top, string datacenter = "") =>
+        $$"""
+        consul: { version: {{ConsulVersion.Recommended}} }
+        {{top}}
+        datacenters:
+          dc1:
+            {{datacenter}}
+            servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+        """;
+
+    private static IEnumerable<string> ListErrors(string inventory) =>
+        Inputs.CompileExactly(inventory).Findings.Where(f => f.Severity == Severity.Error).Select(f => f.Rule);
+
+    private sealed class StoppedClock(DateTimeOffset now) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => now;
+    }
+}
