@@ -56,7 +56,7 @@ public class ImportedBundleTests
     {
         using var scratch = new ScratchDirectory();
         const string Ignore = "lint: { ignore: { certificates-undecided: ConsulGen has created them } }";
-        scratch.Write("all/more.yml", $"name: {name}\n{Ignore}\n{Unknown.GetValueOrDefault(name)}");
+        scratch.WriteExactly("all/more.yml", $"name: {name}\n{Ignore}\n{Unknown.GetValueOrDefault(name)}");
         var import = Tool.Run("import", ExampleBundles.PathOf(name), "-o", scratch["all/imported.yml"]);
         Assert.Equal((0, ""), (import.ExitCode, import.Out));
         Assert.DoesNotContain("bind-address.socket", import.Error, StringComparison.Ordinal);
