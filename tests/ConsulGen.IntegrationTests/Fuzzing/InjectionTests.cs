@@ -244,7 +244,8 @@ public sealed partial class InjectionTests
     private static partial Regex Escape();
 
     /// <summary>The text within one line, or within comment lines. In any other line, it would be code.</summary>
-    [GeneratedRegex(@"zq(.|\n *#|-->\n<!--)*?(qz|\.\.\.)")]
+    /// <remarks>In the name of a file, a hash follows a text whose characters were replaced.</remarks>
+    [GeneratedRegex(@"zq(.|\n *#|-->\n<!--)*?(qz|\.\.\.)(-[0-9a-f]{8}\b)?")]
     private static partial Regex Marked();
 
     /// <summary>The service in the README's DNS query.</summary>
