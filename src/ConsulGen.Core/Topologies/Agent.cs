@@ -49,9 +49,9 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
         }
     }
 
-    /// <summary>The services that the catalog shows without a namespace or partition in the request.</summary>
+    /// <summary>The services of our files that the catalog shows without a namespace or partition.</summary>
     public IEnumerable<string> ListedServiceNames =>
-        Services.Where(s => Tenancy.IsDefault(s.Definition)).Select(s => s.Name).Distinct();
+        Services.Where(s => s.IsManaged && Tenancy.IsDefault(s.Definition)).Select(s => s.Name).Distinct();
 
     /// <summary>The applications that use this agent, in ordinal order of names.</summary>
     public ImmutableArray<App> Apps { get; init; } = [];

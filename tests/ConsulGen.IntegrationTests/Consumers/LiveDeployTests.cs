@@ -84,6 +84,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void hosts_get_other_names_and_addresses_without_harm(string version, string scenario) =>
         Run(scenario, version, inventoryName: "identities");
 
+    [ConditionalTheory(Needs.Lab, "jq")]
+    [ConsulSince("1.21.4")]
+    public void a_table_in_ansible_and_another_role_register_their_services(string version) =>
+        Run("loops", version, inventoryName: "loops");
+
     [ConditionalTheory(Needs.Lab, "jq", "haproxy")]
     [ConsulSince("1.21.4")]
     public void a_caller_registers_and_deregisters_through_a_load_balancer(string version)

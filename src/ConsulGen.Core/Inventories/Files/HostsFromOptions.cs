@@ -33,7 +33,7 @@ internal sealed record HostsFromOptions(
             if (key.Text == "where")
                 where = value is YamlMapping conditions ? conditions.Entries.Aggregate(where, Merge) : where.Clear();
             else if (key.Text == "vars")
-                vars = [.. key.Adds ? vars : [], .. (value as YamlSequence)?.Items.OfType<YamlScalar>() ?? []];
+                vars = [.. (value as YamlSequence)?.Items.OfType<YamlScalar>() ?? []];
             else if (value is YamlScalar { IsNull: false } scalar)
                 values = values.SetItem(key.Text, scalar);
             else

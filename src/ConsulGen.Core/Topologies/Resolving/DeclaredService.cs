@@ -82,8 +82,9 @@ internal sealed class DeclaredService
         var hadCollection = placeholders.HasExpandedCollection;
         var loop = placeholders.ExpandValue(_loop!);
         placeholders.HasExpandedCollection = hadCollection;
+        // An item whose placeholder has no value stays as it is, and has its own finding.
         if (loop is ListValue list)
-            return list.Items;
+            return list.Items.RemoveAll(item => item is ScalarValue { HasPlaceholders: true } && IsWritten(item));
         // The schema check reports other types, and a placeholder without a value has its own finding.
         if (_loop is ScalarValue && !ReferenceEquals(loop, _loop))
             findings.Add(
@@ -93,6 +94,8 @@ internal sealed class DeclaredService
                 "Make the variable a list. For a host without an instance, use `[]`."
             );
         return [];
+
+        bool IsWritten(Value item) => _loop.ListItems<Value>().Contains(item);
     }
 
     private Service Expand(Value? item, Placeholders placeholders, ExpandedTypes types, FindingBag findings)
