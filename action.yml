@@ -20,7 +20,7 @@ inputs:
     description: Write the verdict and the plan as a comment, which needs the permission pull-requests write
     default: 'true'
   sarif:
-    description: Send findings to code scanning, which needs the permission security-events write
+    description: Send findings to code scanning, which needs the permissions security-events write and actions read
     default: 'false'
   token:
     description: Token that writes the comment
@@ -41,7 +41,7 @@ runs:
       env:
         CONSULGEN_FROM_SOURCE: ${{ inputs.from-source }}
       run: '"$GITHUB_ACTION_PATH/packaging/ci/github-prepare"'
-    - uses: actions/setup-dotnet@v4
+    - uses: actions/setup-dotnet@v5
       if: ${{ steps.source.outputs.needs-sdk == 'true' }}
       with:
         global-json-file: ${{ github.action_path }}/global.json
@@ -49,7 +49,7 @@ runs:
     - name: Restore the built program
       id: cache
       if: ${{ steps.source.outputs.cache-key }}
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: ${{ runner.temp }}/consulgen-cache
         key: ${{ steps.source.outputs.cache-key }}
@@ -82,13 +82,13 @@ runs:
         ${{ !cancelled() && steps.check.outputs.reports && steps.source.outputs.cache-key &&
         steps.cache.outputs.cache-hit != 'true' &&
         (github.event_name == 'push' || github.event_name == 'pull_request') }}
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: ${{ runner.temp }}/consulgen-cache
         key: ${{ steps.source.outputs.cache-key }}
     - name: Send findings to code scanning
       if: ${{ !cancelled() && steps.check.outputs.reports && inputs.sarif == 'true' }}
-      uses: github/codeql-action/upload-sarif@v3
+      uses: github/codeql-action/upload-sarif@v4
       with:
         sarif_file: ${{ steps.check.outputs.reports }}/check.sarif
-        category: consulgen
+        category: ${{ steps.check.outputs.category }}

@@ -1,7 +1,21 @@
 # A job for GitLab. It runs `consulgen check`, and writes a comment that shows what a merge request does to the running
 # clusters. docs/ci.md explains how to include it.
+
+# A merge request gets one pipeline, with this job and all jobs that have no rules. Otherwise, those would run in a
+# second pipeline for its branch, and the merge check would see only one of the two.
+workflow:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_OPEN_MERGE_REQUESTS && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
+      when: never
+    - when: always
+
 consulgen:
   image: $CONSULGEN_IMAGE
+  # It waits for no other job, and takes none of the commands that a project has for all of its jobs.
+  needs: []
+  before_script: []
+  after_script: []
+  services: []
   variables:
     # To build ConsulGen from source, use an image with the .NET 10 SDK.
     CONSULGEN_IMAGE: mcr.microsoft.com/dotnet/sdk:10.0

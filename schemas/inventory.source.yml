@@ -1639,8 +1639,8 @@ definitions:
         type: [object, "null"]
         additionalProperties:
           description: >-
-            One scrape job. It selects its targets with `services`, `tags` or both. Except for these, `consul_labels`
-            and `meta_labels`, it has Prometheus's own keys. If its targets have their own label `service`, leave that
+            One scrape job. It selects its targets with `services`, `tags` or both. Except for these, `datacenters`,
+            `consul_labels` and `meta_labels`, it has Prometheus's own keys. If its targets have their own label `service`, leave that
             out of `consul_labels`, or Prometheus renames theirs to `exported_service`.
           type: [object, "null"]
           properties:
@@ -1661,6 +1661,11 @@ definitions:
               type: [array, "null"]
               items: { type: string, pattern: '^[^\r\n]+$', x-expected: a tag of one line }
               examples: [[metrics]]
+            datacenters:
+              description: The datacenters in which the job finds its targets. By default, all.
+              type: [array, "null"]
+              items: { type: string }
+              examples: [[dc1]]
             consul_labels:
               description: >-
                 The labels that each target gets from Consul. `meta` stands for a label meta_KEY for each key of the
@@ -2365,6 +2370,14 @@ definitions:
         description: The file on the host with the certificate's key.
         type: [string, "null"]
         examples: [/etc/ssl/private/consul.key]
+      ssl_protocols:
+        description: >-
+          The versions of TLS that callers may use. nginx takes them from the default server of a port, so on a shared
+          port add default_server to `listen`.
+        type: [array, "null"]
+        items: { type: string, enum: [TLSv1.2, TLSv1.3] }
+        default: [TLSv1.2, TLSv1.3]
+        examples: [[TLSv1.3]]
       auth_basic_user_file:
         description: Your htpasswd file on the host. Callers must then send one of its passwords.
         type: [string, "null"]

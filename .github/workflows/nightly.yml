@@ -37,11 +37,11 @@ jobs:
     timeout-minutes: 360
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v5
         with: { node-version: 22 }
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none }
@@ -79,12 +79,12 @@ jobs:
     timeout-minutes: 60
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       # With an older Python, pip would silently choose an older Ansible.
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@v6
         with: { python-version: 3.x, check-latest: true }
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none }
@@ -113,9 +113,9 @@ jobs:
     timeout-minutes: 120
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       # Coverlet must find the sources, whose paths a build in CI replaces.
       - run: CI=false dotnet build -p:RestoreLockedMode=true
@@ -126,8 +126,8 @@ jobs:
     timeout-minutes: 15
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       - run: .ci/check nuget_audit

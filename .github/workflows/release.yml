@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-24.04
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - name: Compare the tag with the version
         run: |
           grep -qF "<Version>${GITHUB_REF_NAME#release-}</Version>" Directory.Build.props
@@ -51,8 +51,8 @@ jobs:
         if: ${{ matrix.image }}
         shell: sh
         run: apk add --no-cache bash build-base clang git openssl zlib-dev
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
         if: ${{ !matrix.image }}
         with: { global-json-file: global.json }
       - name: Build the program
@@ -83,12 +83,12 @@ jobs:
           grep -q '^gosip:' trial/typo.yml
           binary/consulgen lint --fix trial/typo.yml
           cmp trial/prod.yml trial/typo.yml
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.system }}
           path: binary/
           if-no-files-found: error
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: ${{ runner.os != 'Windows' }}
         with:
           name: tool-${{ matrix.system }}
@@ -100,12 +100,12 @@ jobs:
     runs-on: ubuntu-24.04
     permissions: { contents: write, packages: write, id-token: write, attestations: write }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with: { path: binaries, pattern: '{linux,macos,windows}-*' }
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with: { path: release, pattern: tool-*, merge-multiple: true }
       - name: Make the packages
         run: |

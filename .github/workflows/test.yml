@@ -18,11 +18,11 @@ jobs:
     timeout-minutes: 90
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v5
         with: { node-version: 22 }
       # .ci/install installs ansible-lint and actionlint with it.
       - uses: mamba-org/setup-micromamba@v2
@@ -53,9 +53,9 @@ jobs:
       matrix:
         machine: [windows-2025, macos-15]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       - run: dotnet run --project src/ConsulGen.Cli -- build inventories/production.yml
       - name: Check that the bundle has the committed bytes

@@ -9,16 +9,17 @@
 page_size=100
 
 # It follows no redirect. Everyone on the machine can read arguments, so the token comes from standard input.
+# curl repeats a request after 429, 502, 503 and the like, with growing pauses.
 call_api() { # PATH [OPTION OF CURL...]
     printf '%s %s\n' "${token_header:?}" "${CONSULGEN_TOKEN:?}" |
-        curl --disable --silent --show-error --fail --max-time 60 --header @- "${@:2}" "${api%/}/$1"
+        curl --disable --silent --show-error --fail --max-time 60 --retry 3 --header @- "${@:2}" "${api%/}/$1"
 }
 
 # Prints the ID and the author of each comment that starts with the mark, as JSON. Anyone can have copied the mark.
 list_comments() { # MARK
     local page=1 comments previous=''
     while true; do
-        comments=$(call_api "${comments_path:?}?per_page=$page_size&page=$page" --retry 2) || return
+        comments=$(call_api "${comments_path:?}?per_page=$page_size&page=$page") || return
         # Gitea returns all comments on each page.
         [[ $comments != "$previous" ]] || return 0
         jq --arg mark "$1" '.[] | select(.body | startswith($mark)) | {id, author: (.user // .author)}' \
@@ -37,13 +38,14 @@ find_own_comment() { # COMMENTS USER-ID|null
 
 save_comment() { # COMMENTS FILE
     local user id answer options=(--header 'Content-Type: application/json' --data-binary "@$2")
-    user=$(call_api user --retry 2 2>/dev/null | jq .id) || user=null
+    user=$(call_api user 2>/dev/null | jq .id) || user=null
     id=$(find_own_comment "$1" "$user") || return
     if [[ -n $id ]]; then
         call_api "${comment_path:?}/$id" --request "${update_method:?}" "${options[@]}" >/dev/null
         return
     fi
-    answer=$(call_api "$comments_path" "${options[@]}") || return
+    # A second POST could make a second comment.
+    answer=$(call_api "$comments_path" "${options[@]}" --retry 0) || return
     [[ -n $1 ]] || return 0
     # A token that may not ask for its user, as on Gitea without read:user, has learned that user only now.
     user=$(jq '(.user // .author).id' <<<"$answer") || return
@@ -62,7 +64,7 @@ write_comment() {
     printf '%s\n\n%s\n\nChecked commit %s.\n' "$mark" "$(<"$reports/comment.md")" "${head_commit?}" |
         jq --raw-input --slurp '{body: .}' >"$file" || return
 
-    newest=$(call_api "${request_path:?}" --retry 2 | jq -r '.head?.sha // .sha? // empty') || return
+    newest=$(call_api "${request_path:?}" | jq -r '.head?.sha // .sha? // empty') || return
     if [[ -n $newest && $newest != "$head_commit" ]]; then
         log notice 'This job writes no comment, because the pull request has a newer commit.'
         return 0

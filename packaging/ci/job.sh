@@ -48,6 +48,18 @@ enter_working_directory() { # sets `repository`
     done
 }
 
+# In a job with a container, the checkout belongs to another user, and Git refuses to read it. Git takes the exception
+# only from a global file, so this one includes those that it replaces.
+trust_checkout() {
+    local file config=$scratch/gitconfig files=("${XDG_CONFIG_HOME:-${HOME-}/.config}/git/config" "${HOME-}/.gitconfig")
+    [[ -z ${GIT_CONFIG_GLOBAL-} ]] || files=("$GIT_CONFIG_GLOBAL")
+    for file in "${files[@]}"; do git -C "$scratch" config --file "$config" --add include.path "$file"; done
+    for file in "$repository" "$repository/*"; do
+        git -C "$scratch" config --file "$config" --add safe.directory "$file"
+    done
+    export GIT_CONFIG_GLOBAL=$config
+}
+
 run_check() {
     local pattern options
     options=(--format "$log_format" --reports "$reports")
@@ -70,6 +82,7 @@ run_gate() {
         set -eo pipefail
         find_program
         enter_working_directory
+        trust_checkout
         find_base
         run_check
     )

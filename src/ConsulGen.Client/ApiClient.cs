@@ -51,7 +51,11 @@ public sealed class ApiClient : IDisposable
                 ClientCertificateContext = settings.ClientCertificate,
                 RemoteCertificateValidationCallback = (_, _, chain, errors) => Verify(chain, errors, names),
             };
-        _http = new HttpClient(handler) { BaseAddress = new Uri(url, "v1/"), Timeout = Timeout.InfiniteTimeSpan };
+        _http = new HttpClient(new RetryHandler(handler, context.Clock))
+        {
+            BaseAddress = new Uri(url, "v1/"),
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
     }
 
     /// <summary>The URL without its path, or the path of the socket.</summary>

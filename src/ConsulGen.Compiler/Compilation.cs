@@ -115,7 +115,7 @@ public sealed record Compilation
             .Where(other => !other.FromAgentFiles && !Extends(other) && !other.Extends(this))
             .Select(other => other.Topology)
             .OfType<Topology>()
-            .Where(other => other.Name != Topology.Name && InventoryOverlap.Find(Topology, other).Any())
+            .Where(other => other.Name != Topology.Name && InventoryOverlap.Concerns(Topology, other))
             .ToList();
         return others.Count == 0 ? this : InventoryCompiler.Compile(_input, Options with { OtherClusters = others });
     }

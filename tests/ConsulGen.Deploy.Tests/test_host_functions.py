@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import tempfile
 import time
@@ -17,6 +18,29 @@ def run_bash(script: str, text: str = "") -> str:
     """Runs the script in the directory of install.sh's parts, with the text as its input. Returns its output."""
     arguments = ["bash", "-O", "extglob", "-c", script]
     return subprocess.run(arguments, cwd=PARTS, input=text, capture_output=True, text=True, check=True).stdout
+
+
+class OldestVersions(unittest.TestCase):
+    def test_the_guide_has_the_same_table(self) -> None:
+        rows = run_bash('source ./requirements.sh; echo "$OLDEST_VERSIONS"').splitlines()
+        guide = (PARTS.parents[2] / "docs/hosts.md").read_text()
+        listed = re.findall(r"^\| \w+ \(`(\S+)`\)[^|]*\| ([\d.]+) \|", guide, re.MULTILINE)
+        self.assertEqual(listed, [tuple(row.split()[:2]) for row in rows])
+
+    def test_only_an_older_program_is_refused(self) -> None:
+        for program, output, is_old in [
+            ("nginx", "nginx version: nginx/1.14.1", True),
+            ("nginx", "nginx version: nginx/1.22.1 (Ubuntu)", False),
+            ("haproxy", "HA-Proxy version 1.8.27-493ce0b 2020/11/06", True),
+            ("haproxy", "HAProxy version 2.10.12-1+deb12u1 2023/12/16", False),
+            ("systemctl", "systemd 219", True),
+            ("firewall-cmd", "0.9.11", False),
+            ("firewall-cmd", "FirewallD is not running", False),
+        ]:
+            script = f"""source ./common.sh; source ./requirements.sh; {program}() {{ echo '{output}' >&2; }}
+                service_manager=nginx conf[program]='{program} package'; list_old_programs"""
+            with self.subTest(output):
+                self.assertEqual("or later" in run_bash(script), is_old)
 
 
 class HostFunctions(unittest.TestCase):

@@ -80,7 +80,8 @@ internal sealed class SarifFormat(int maxResults = 25_000) : IFindingsFormat
             ["locations"] = List(
                 new JsonObject { ["physicalLocation"] = InFile(tracked, "region", Describe(region, region.Line)) }
             ),
-            ["partialFingerprints"] = new JsonObject { ["primaryLocationLineHash"] = tracked.Fingerprint },
+            // GitHub's upload computes primaryLocationLineHash itself, and warns about each value that differs.
+            ["partialFingerprints"] = new JsonObject { ["consulgenFinding/v1"] = tracked.Fingerprint },
         };
         if (finding.Fix is { } fix)
             result["fixes"] = List(Describe(fix, tracked));

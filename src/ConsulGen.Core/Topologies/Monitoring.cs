@@ -119,6 +119,13 @@ public sealed record ScrapeJob(string Name, ServiceSelector Selector, SourceSpan
     /// <summary>The items of <c>services</c>, with their positions.</summary>
     public ImmutableArray<ScalarValue> ServiceNames { get; init; } = [];
 
+    /// <summary>The items of <c>datacenters</c>. Empty for all.</summary>
+    public ImmutableArray<ScalarValue> Datacenters { get; init; } = [];
+
+    public bool Searches(Datacenter datacenter) =>
+        Datacenters.IsEmpty
+        || Datacenters.Any(name => name.Text.Equals(datacenter.Name, StringComparison.OrdinalIgnoreCase));
+
     /// <summary>The words of <c>consul_labels</c>: names of labels, and <see cref="TargetLabels.AllMeta"/>.</summary>
     public required NameSet ConsulLabels { get; init; }
 

@@ -30,6 +30,9 @@ public sealed record Site(MapValue Source, SourceSpan Span)
 
     public string? CertificateKey { get; init; }
 
+    /// <summary>The versions of TLS, as nginx names them.</summary>
+    public ImmutableArray<string> Protocols { get; init; } = ["TLSv1.2", "TLSv1.3"];
+
     /// <summary>The path of the team's htpasswd file. Null without a password.</summary>
     public string? PasswordFile { get; init; }
 

@@ -4,6 +4,12 @@
 # Globals read: conf (install.conf), root (the path prefix of an image), binary, has_service_manager, node,
 #   service_manager, subcommand, version
 
+# PROGRAM OLDEST_VERSION OPTION_FOR_ITS_VERSION. The table in docs/hosts.md has the reasons.
+readonly OLDEST_VERSIONS='firewall-cmd 0.9 --version
+haproxy 2.2 -v
+nginx 1.15.7 -v
+systemctl 231 --version'
+
 # Ends the script if something is missing. For the subcommand check, that is a difference and not an error.
 check_requirements() {
     local missing
@@ -21,6 +27,7 @@ list_missing_requirements() {
     if [[ ! $has_service_manager && ! $root && ! ${conf[pool]-} ]]; then
         echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
     fi
+    list_old_programs
     list_missing_units
     list_wrong_os_family
     list_missing_team_paths
@@ -58,6 +65,21 @@ list_missing_programs() {
         hash "$program" || echo "$program. Install the package ${packages[$program]}."
     done
 } 2>/dev/null
+
+# A missing program has its own line, and firewall-cmd prints no version while its daemon is stopped.
+list_old_programs() {
+    local program oldest flag
+    [[ ! $root ]] || return 0
+    while read -r program oldest flag; do
+        [[ $'\n'${conf[program]-} == *$'\n'"$program "* ]] || continue
+        # Only the streams of a load balancer need that nginx.
+        [[ $program != nginx || $service_manager == nginx ]] || continue
+        [[ $("$program" "$flag" 2>&1) =~ (^|[\ /])([0-9]+(\.[0-9]+)*) ]] || continue
+        if is_older_version "${BASH_REMATCH[2]}" "$oldest"; then
+            echo "$program $oldest or later. Update its package."
+        fi
+    done <<<"$OLDEST_VERSIONS"
+}
 
 # Lists the units of other packages, such as a DNS resolver. Debian's dnsmasq-base has the program, but no unit.
 list_missing_units() {

@@ -187,6 +187,7 @@ internal sealed class UncheckedChanges(
             ["services", "managed"] =>
                 "Check that exactly one tool installs this service's file afterwards. Without a file, it is gone.",
             ["services", "tags"] => "A proxy takes its routes from these tags, and ConsulGen doesn't read them.",
+            ["site", "ssl_protocols"] => "Check that each caller of the site supports one of these versions of TLS.",
             ["templates", ..] => "ConsulGen can't tell what your own template does.",
             _ => ExplainAgentKey(difference) ?? CannotJudge,
         };

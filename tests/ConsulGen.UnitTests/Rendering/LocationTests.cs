@@ -104,7 +104,7 @@ public class LocationTests
                     .GetProperty("results")
                     .EnumerateArray()
                     .Select(r =>
-                        r.GetProperty("partialFingerprints").GetProperty("primaryLocationLineHash").GetString()
+                        r.GetProperty("partialFingerprints").GetProperty("consulgenFinding/v1").GetString()
                     ),
             ];
     }

@@ -35,7 +35,7 @@ public class SarifTests
         Assert.Equal(
             results.Count,
             results
-                .Select(r => Text(r.GetProperty("partialFingerprints"), "primaryLocationLineHash"))
+                .Select(r => Text(r.GetProperty("partialFingerprints"), "consulgenFinding/v1"))
                 .Distinct()
                 .Count()
         );
@@ -118,10 +118,10 @@ public class SarifTests
         Assert.InRange(Number(region, "startLine"), 1, lines.Length);
         Assert.InRange(Number(region, "startColumn"), 1, Number(region, "endColumn"));
         Assert.InRange(Number(region, "endColumn"), 1, lines[Number(region, "startLine") - 1].Length + 1);
-        HasOnly(result.GetProperty("partialFingerprints"), "primaryLocationLineHash");
+        HasOnly(result.GetProperty("partialFingerprints"), "consulgenFinding/v1");
         Assert.Matches(
             "^[0-9a-f]{32}:[1-9][0-9]*$",
-            Text(result.GetProperty("partialFingerprints"), "primaryLocationLineHash")
+            Text(result.GetProperty("partialFingerprints"), "consulgenFinding/v1")
         );
     }
 

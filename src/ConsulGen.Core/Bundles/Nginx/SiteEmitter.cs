@@ -73,6 +73,8 @@ internal sealed class SiteModel(Host host, Site site, SiteUpstream upstream) : I
 
     public string? CertificateKey => site.CertificateKey;
 
+    public IEnumerable<string> Protocols => site.Protocols;
+
     public string? PasswordFile => site.PasswordFile;
 
     public bool RestrictsCallers => site.RestrictsCallers;

@@ -66,16 +66,22 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         // All jobs use the same servers for discovery.
         var asked = monitoring.Jobs.IsEmpty
             ? []
-            : topology.Datacenters.SelectMany(d => Discoveries(d, monitoring)).ToList();
-        return
+            : topology.Datacenters.SelectMany(d => Discoveries(d, topology)).ToList();
+        var ofServices = monitoring.Jobs.Select(job => ServiceJob(job, asked, topology));
+        return [.. ListOwnJobs(topology, monitoring), .. ofServices];
+    }
+
+    /// <summary>The names of the jobs that the inventory doesn't define, and the values of their label.</summary>
+    public static IEnumerable<string> ListOwnJobNames(Topology topology, Monitoring monitoring) =>
+        ListOwnJobs(topology, monitoring).SelectMany(job => new[] { job.Name, job.JobLabel });
+
+    private static List<ScrapeConfig> ListOwnJobs(Topology topology, Monitoring monitoring) =>
         [
             .. AgentJobs(topology, monitoring),
             .. topology.Pools.Where(monitoring.Scrapes).SelectMany(p => PoolJob(p, topology, monitoring)),
             .. ProbeJobs(topology, monitoring),
             .. BackupJob(topology, monitoring),
-            .. monitoring.Jobs.Select(job => ServiceJob(job, asked, topology)),
         ];
-    }
 
     private static BundleFile Write(string name, List<(string, Value)> document, string purpose) =>
         new(
@@ -172,7 +178,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     private static (string, Value) DiscoverPool(Agent pool, Topology topology)
     {
         var meta = MapValue.InOrder((Pool.MetaKey, ScalarValue.From(pool.Name)));
-        var asked = Discoveries(topology.Datacenters.First(d => d.Name == pool.Datacenter), topology.Monitoring!);
+        var asked = Discoveries(topology.Datacenters.First(d => d.Name == pool.Datacenter), topology);
         return ("consul_sd_configs", new ListValue([.. asked.Select(a => a.For(("node_meta", meta)))]));
     }
 
@@ -298,7 +304,8 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             filters.Add(("services", ListValue.From(scrape.Selector.Services.Items)));
         if (!scrape.Selector.Tags.IsEmpty)
             filters.Add(("tags", ListValue.From(scrape.Selector.Tags.Items)));
-        job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For(filters))])));
+        var searched = asked.Where(endpoint => scrape.Searches(endpoint.Datacenter));
+        job.Add(("consul_sd_configs", new ListValue([.. searched.Select(endpoint => endpoint.For(filters))])));
         return new ScrapeConfig(scrape.Name, job)
         {
             RelabelRules = [.. Relabel.SelectTargets(scrape.Selector, topology), .. Relabel.CopyLabels(scrape)],
@@ -331,17 +338,20 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     /// The endpoints at which Prometheus looks up a datacenter's services. Each names the datacenter, because
     /// Prometheus would otherwise request it from /v1/agent/self, which needs another ACL rule.
     /// </summary>
-    private static IEnumerable<ConsulEndpoint> Discoveries(Datacenter datacenter, Monitoring monitoring)
+    private static IEnumerable<ConsulEndpoint> Discoveries(Datacenter datacenter, Topology topology)
     {
+        var monitoring = topology.Monitoring!;
+        var entrance = ServiceDiscovery.FindAsked(datacenter, topology);
         // Load balancers with a shared address count once.
-        var endpoints = ServiceDiscovery.FindEndpoints(datacenter, monitoring);
+        var endpoints = ServiceDiscovery.FindEndpoints(entrance, monitoring);
         foreach (var asked in endpoints.DistinctBy(d => (d.Address, d.Port)))
         {
             var access = new List<(string, Value)>(2);
             AddToken(access, ScrapeToken.FileFor(monitoring, datacenter.Agents.FirstOrDefault()));
             if (asked.Scheme == "https")
-                AddTls(access, datacenter.Agents, monitoring);
+                AddTls(access, entrance.Agents, monitoring);
             yield return new ConsulEndpoint(
+                datacenter,
                 [
                     ("server", Address.WithPort(asked.Address, asked.Port)),
                     ("scheme", asked.Scheme),
@@ -378,7 +388,11 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     }
 
     /// <summary>A server for service discovery, with its access settings.</summary>
-    private sealed record ConsulEndpoint(IReadOnlyList<(string, Value)> Server, IReadOnlyList<(string, Value)> Access)
+    private sealed record ConsulEndpoint(
+        Datacenter Datacenter,
+        IReadOnlyList<(string, Value)> Server,
+        IReadOnlyList<(string, Value)> Access
+    )
     {
         public MapValue For(params IEnumerable<(string, Value)> filters) =>
             MapValue.InOrder([.. Server, .. filters, .. Access]);

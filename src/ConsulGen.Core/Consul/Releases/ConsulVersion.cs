@@ -16,6 +16,9 @@ public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : I
     /// </summary>
     public static readonly ConsulVersion Recommended = new(2, 1, 1);
 
+    /// <summary>The newest release whose source has been compared with the table of keys.</summary>
+    public static readonly ConsulVersion NewestCompared = new(2, 0, 0);
+
     /// <summary>What <c>docs/tested.md</c> says, in one sentence.</summary>
     public const string Tested =
         "ConsulGen was tested with Consul 1.21.4 and 1.22.7, and only with a development build of 2.1.";

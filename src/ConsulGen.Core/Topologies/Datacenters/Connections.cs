@@ -45,7 +45,13 @@ public sealed class Connections
 
     /// <summary>The connections from programs of the bundle to the agents of all datacenters.</summary>
     public static IEnumerable<Connection> Find(Topology topology, ConnectionPurpose purpose) =>
-        topology.Datacenters.SelectMany(d => Find(d, topology.Monitoring, purpose));
+        topology
+            .Datacenters.Where(d => purpose != ConnectionPurpose.Discovery || ServiceDiscovery.IsAsked(d, topology))
+            .SelectMany(d => Find(d, topology.Monitoring, purpose));
+
+    /// <summary>The datacenters whose services Prometheus looks up at the hosts of this one.</summary>
+    public static IEnumerable<Datacenter> ListDiscoveredThrough(Datacenter asked, Topology topology) =>
+        topology.Datacenters.Where(d => ServiceDiscovery.FindAsked(d, topology).Name == asked.Name);
 
     /// <summary>The connections from programs of the bundle to the agents of one datacenter.</summary>
     public static IEnumerable<Connection> Find(Datacenter datacenter, Monitoring? monitoring, ConnectionPurpose purpose)
@@ -294,7 +300,12 @@ public sealed class Connections
 
         /// <summary>The hosts and ports that Prometheus uses for service discovery.</summary>
         public HashSet<(string Host, string Port)> Asked { get; } =
-        [.. ServiceDiscovery.FindEndpoints(datacenter, topology.Monitoring).Select(d => (d.Host.Name, d.Scheme))];
+            topology.Monitoring is not null && ServiceDiscovery.IsAsked(datacenter, topology)
+                ? ServiceDiscovery
+                    .FindEndpoints(datacenter, topology.Monitoring)
+                    .Select(endpoint => (endpoint.Host.Name, endpoint.Scheme))
+                    .ToHashSet()
+                : [];
 
         public IEnumerable<Callers> ServersElsewhere(Dictionary<string, DatacenterCallers> sides) =>
             pool.Where(d => d.Name != datacenter.Name && !datacenter.Servers.All(s => s.Mesh.FederatesThroughGateways))

@@ -20,6 +20,26 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, stri
     /// <summary>Whether Prometheus can't reach the host, because it listens only on a loopback address.</summary>
     public bool IsUnreachable => Host is Agent agent && Listening.IsLocalOnly(agent, Scheme);
 
+    /// <summary>
+    /// The datacenter whose hosts Prometheus asks for the services of this one. An agent forwards the request to each
+    /// federated datacenter, so no server must open its API for that.
+    /// </summary>
+    public static Datacenter FindAsked(Datacenter datacenter, Topology topology)
+    {
+        var pools = topology.GetOrCreate(t => WanPool.Find(t).Where(pool => pool.IsCertain).ToList());
+        if (pools.Find(pool => pool.Members.Any(d => d.Name == datacenter.Name)) is not { } federation)
+            return datacenter;
+        var candidates = federation.Members.Prepend(datacenter).ToList();
+        return candidates.Find(d => topology.Monitoring?.FindLocalAgents(d) is [_, ..])
+            ?? candidates.Find(d => FindEndpoints(d, topology.Monitoring).Any(endpoint => !endpoint.IsUnreachable))
+            ?? candidates[1];
+    }
+
+    /// <summary>Whether Prometheus asks hosts of this datacenter, for its own services or for others.</summary>
+    public static bool IsAsked(Datacenter datacenter, Topology topology) =>
+        FindAsked(datacenter, topology).Name == datacenter.Name;
+
+    /// <param name="datacenter">A result of <see cref="FindAsked"/>.</param>
     public static ImmutableArray<ServiceDiscovery> FindEndpoints(Datacenter datacenter, Monitoring? monitoring)
     {
         if (datacenter.ServerPool is { Pool.Api: { } api } pool)

@@ -236,7 +236,7 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
 
     private void AddScrapeJobs()
     {
-        foreach (var job in topology.Monitoring?.Jobs ?? [])
+        foreach (var job in topology.Monitoring?.Jobs.Where(job => job.Searches(datacenter)) ?? [])
         {
             var user = new ConsulUser(UserKind.ScrapeJob, job.Name);
             var target = LookupTarget.FromSelector(job.Selector, datacenter.Name);

@@ -8,19 +8,11 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>Reads the inventory's <c>prometheus</c> block.</summary>
 internal static class MonitoringReader
 {
-    /// <summary>The names of jobs that <c>scrape_agents</c>, <c>alerts</c> and <c>blackbox</c> create.</summary>
-    private static readonly ImmutableArray<string> ReservedJobs =
-    [
-        Monitoring.AgentJob,
-        Monitoring.AgentJob + "-https",
-        Monitoring.BackupJob,
-        .. ProbeKind.All.Select(kind => kind.Job),
-    ];
-
     /// <summary>The keys of a job that Prometheus doesn't get as they are.</summary>
     private static readonly string[] OwnJobKeys =
     [
         "consul_labels",
+        "datacenters",
         "meta_labels",
         "metrics_path",
         "scheme",
@@ -34,14 +26,6 @@ internal static class MonitoringReader
     {
         if (prometheus is null)
             return null;
-        foreach (var job in prometheus.Map("jobs").Entries.Where(j => IsReserved(j.Key)))
-            findings.Add(
-                "value-not-allowed",
-                job.KeySpan,
-                $"ConsulGen already generates a scrape job with the name `{job.Key}`, and Prometheus rejects duplicate "
-                    + "names.",
-                "Rename this job."
-            );
         foreach (var job in prometheus.Map("jobs").Entries.Where(j => j.Key.Trim().Length == 0))
             findings.Add("invalid-name", job.KeySpan, "This scrape job has no name.", "Use a name as the key.");
         var source = Merge.Prune(prometheus);
@@ -99,11 +83,6 @@ internal static class MonitoringReader
 
     private static Value PruneItem(Value item) => item is MapValue map ? Merge.Prune(map) : item;
 
-    private static bool IsReserved(string job) =>
-        ReservedJobs.Contains(job)
-        || job.StartsWith("consul@", StringComparison.Ordinal)
-        || job.StartsWith("consul-https@", StringComparison.Ordinal);
-
     private static ScrapedAgents ReadScrapedAgents(MapValue prometheus)
     {
         var word = prometheus["scrape_agents"]?.Texts().FirstOrDefault()
@@ -137,6 +116,7 @@ internal static class MonitoringReader
         return new ScrapeJob(entry.Key, selector, entry.KeySpan)
         {
             ServiceNames = [.. job["services"].ListItems<ScalarValue>()],
+            Datacenters = [.. job["datacenters"].ListItems<ScalarValue>()],
             ConsulLabels = new NameSet(labels),
             MetricsPath = job.Text("metrics_path"),
             Scheme = job.Text("scheme"),

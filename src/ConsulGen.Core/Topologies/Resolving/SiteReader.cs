@@ -31,6 +31,8 @@ internal sealed partial class SiteReader(FindingBag findings)
             Allowed = new NetworkListReader(findings).Read("site.allow", block["allow"]),
             DeniedPaths = [.. ReadDeniedPaths(block["deny_paths"])],
         };
+        if (block["ssl_protocols"] is ListValue { Items.IsEmpty: false } protocols)
+            site = site with { Protocols = [.. protocols.Texts().Distinct().Order(StringComparer.Ordinal)] };
         site = ReadListen(site);
         CheckCombination(site);
         return site;

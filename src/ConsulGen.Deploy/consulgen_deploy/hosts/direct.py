@@ -79,7 +79,9 @@ class DirectTransport:
         connection = self._connect()
         try:
             for request in requests:
-                responses.append(Response(*relay.send(connection, vars(self._forward(request)), self._headers)))
+                earlier = responses[-1] if responses else None
+                forwarded = vars(self._forward(request))
+                responses.append(Response(*relay.send(connection, forwarded, self._headers, earlier)))
                 self._check_proxy(responses[-1])
         except ssl.SSLCertVerificationError as error:
             if error.verify_code == EXPIRED and self._renewal:

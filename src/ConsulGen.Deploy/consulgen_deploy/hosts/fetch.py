@@ -4,10 +4,12 @@ The engine runs in a worker that Ansible has forked. macOS kills such a process 
 settings, as urllib does (ansible/ansible#32554).
 """
 
+import base64
 import http.client
 import shutil
 import subprocess
 import sys
+import urllib.parse
 import urllib.request
 from pathlib import Path
 
@@ -29,10 +31,22 @@ def fetch(url: str) -> bytes:
     return result.stdout
 
 
+def create_request(url: str) -> urllib.request.Request:
+    """Moves USER:PASSWORD@ into a header, because urllib takes it for a part of the host's name."""
+    parts = urllib.parse.urlsplit(url)
+    login, _, host = parts.netloc.rpartition("@")
+    request = urllib.request.Request(parts._replace(netloc=host).geturl())
+    if login:
+        credentials = urllib.parse.unquote_to_bytes(login if ":" in login else login + ":")
+        # A mirror can redirect to another server, which must not get the password.
+        request.add_unredirected_header("Authorization", "Basic " + base64.b64encode(credentials).decode())
+    return request
+
+
 def main() -> None:
     """Reads a URL from standard input, and writes its content to standard output."""
     try:
-        with urllib.request.urlopen(sys.stdin.read(), timeout=TIMEOUT_SECONDS) as response:
+        with urllib.request.urlopen(create_request(sys.stdin.read()), timeout=TIMEOUT_SECONDS) as response:
             shutil.copyfileobj(response, sys.stdout.buffer)
     except (OSError, ValueError, http.client.HTTPException) as error:
         sys.exit(describe_os_error(error))

@@ -37,6 +37,7 @@ HEARTBEAT_SECONDS = 1
 ANSWER = "consulgen-answer "  # Each answer is a line that starts with this text.
 COPIES_KEPT = 3  # DIRECTORY/snapshots keeps this many files of each name.
 TIMEOUT_SECONDS = 30  # Without a leader, Consul holds a request for about ten seconds.
+RETRY_PAUSES = (0.25, 0.5, 1, 2, 4, 8)  # in seconds
 UPLOAD_SECONDS = 20 * 60  # Consul answers when it has restored the snapshot.
 CONNECTION_ERRORS = (OSError, EOFError, ValueError, http.client.HTTPException)
 DISK_SECONDS = 20  # If one small write takes longer, the disk counts as hung.
@@ -161,7 +162,7 @@ def send_all(agent: Json, requests: List[Json]) -> List[List[Any]]:
     try:
         connection = connect(agent)
         for request in requests:
-            responses.append(send(connection, request, {}))
+            responses.append(send(connection, request, {}, responses[-1] if responses else None))
     except CONNECTION_ERRORS as error:
         while len(responses) < len(requests):
             responses.append([0, "{}: {}".format(agent["api"], error)])
@@ -297,8 +298,36 @@ def await_alert(connection: ssl.SSLSocket) -> str:
     return ""
 
 
-def send(connection: http.client.HTTPConnection, request: Json, headers: Dict[str, str]) -> List[Any]:
-    """Sends one `Request` of consul/api.py, and returns the fields of its `Response`. Raises CONNECTION_ERRORS."""
+def send(
+    connection: http.client.HTTPConnection, request: Json, headers: Dict[str, str], earlier: Any
+) -> List[Any]:
+    """Sends one `Request` of consul/api.py, and returns the fields of its `Response`. Raises CONNECTION_ERRORS.
+
+    It repeats a request that is put off, unless the `earlier` response of this round trip was put off until the end.
+    """
+    response = send_once(connection, request, headers)
+    if earlier and is_put_off(request, earlier):
+        return response
+    for pause in RETRY_PAUSES:
+        if not is_put_off(request, response):
+            break
+        time.sleep(pause)
+        connection.close()  # The agent or a proxy can have closed it in the meantime.
+        response = send_once(connection, request, headers)
+    return response
+
+
+def is_put_off(request: Json, response: Any) -> bool:
+    """Whether the answer means "try again later", and the request is safe to repeat."""
+    status, body = response[:2]
+    # Autopilot and health checks give their verdicts with these codes, as JSON.
+    if status not in (429, 502, 503) or not isinstance(body, str):
+        return False
+    # A proxy can fail after it has forwarded a write. Consul's rate limit refuses one before it has any effect.
+    return request["method"] == "GET" or status == 429 or "rate limit exceeded" in body
+
+
+def send_once(connection: http.client.HTTPConnection, request: Json, headers: Dict[str, str]) -> List[Any]:
     headers = dict(headers, **{"X-Consul-Token": request["token"]}) if request["token"] else dict(headers)
     body = None if request["body"] is None else json.dumps(request["body"])
     if request["timeout"]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import json
 import os
+import string
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
@@ -132,7 +133,12 @@ def group_by_prefix(names: Sequence[str]) -> dict[str, list[str]]:
         reads += [[name] for group in groups.values() if len(group) < MIN_GROUP for name in group]
         if len(reads) <= MAX_READS:
             break
-    return {os.path.commonprefix(covered): covered for covered in reads}
+    prefixes: dict[str, list[str]] = {}
+    for covered in reads:
+        # Consul 2.0 and later refuse a name that ends with a space or with "..", also as a prefix.
+        prefix = covered[0] if len(covered) == 1 else os.path.commonprefix(covered).rstrip(string.whitespace + ".")
+        prefixes.setdefault(prefix, []).extend(covered)
+    return prefixes
 
 
 def call_key(verb: str, name: str, **fields: object) -> Request:

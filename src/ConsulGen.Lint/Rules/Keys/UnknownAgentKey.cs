@@ -8,6 +8,8 @@ namespace ConsulGen.Lint;
 
 internal sealed class UnknownAgentKey : LintRule
 {
+    private const string Remove = "Remove it.";
+
     public override void Check(Topology topology, Report report)
     {
         foreach (var agents in topology.Agents.GroupBy(agent => agent.Version.IsNewerThanKnown))
@@ -38,16 +40,26 @@ internal sealed class UnknownAgentKey : LintRule
                 visit.Rename(close)
             );
         else
-            report(
-                visit.Entry.KeySpan,
-                $"Consul refuses to start, because `{visit.Name}` is not a configuration key.",
-                SuggestArguments(visit)
-                    ?? ReplacedKeys.ReplacementFor(visit.Name)
-                    ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit)),
-                isSure ? visit.Rename(close!) : null,
-                mayBeNew: isNewerConsul && !isTypo
-            );
+            ReportUnknown();
         return false;
+
+        void ReportUnknown()
+        {
+            var message = $"Consul refuses to start, because `{visit.Name}` is not a configuration key.";
+            var help = SuggestArguments(visit)
+                ?? ReplacedKeys.ReplacementFor(visit.Name)
+                ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit));
+            var isGuess = help == Remove || (!isTypo && help.StartsWith("Did you mean", StringComparison.Ordinal));
+            if (isGuess && visit.Version > ConsulVersion.NewestCompared)
+            {
+                message += $" That holds up to Consul {ConsulVersion.NewestCompared}, but ConsulGen hasn't compared "
+                    + $"its keys with the source of {visit.Version}.";
+                help += " If your Consul has this key, add `unknown-agent-key: \"your reason\"` to `lint.ignore`.";
+            }
+
+            var fix = isSure ? visit.Rename(close!) : null;
+            report(visit.Entry.KeySpan, message, help, fix, mayBeNew: isNewerConsul && !isTypo);
+        }
     }
 
     /// <summary>Turns the command line of a check into its <c>args</c>. Null for other keys.</summary>
@@ -94,7 +106,7 @@ internal sealed class UnknownAgentKey : LintRule
             return $"Did you mean `{longer}`?";
         return paths.Count switch
         {
-            0 or > 4 => "Remove it.",
+            0 or > 4 => Remove,
             1 => $"Move it to `{paths[0]}`.",
             _ => $"Move it to one of {string.Join(", ", paths.Select(p => $"`{p}`"))}.",
         };

@@ -22,6 +22,7 @@ internal sealed class NginxRefusesDirective : LintRule
                 if (places.Contains(place))
                 {
                     CheckParameters(directive, report);
+                    CheckArguments(directive, report);
                     continue;
                 }
 
@@ -48,6 +49,14 @@ internal sealed class NginxRefusesDirective : LintRule
                 $"nginx doesn't start, because `{directive.Key}` has no parameter `{name.Truncate()}` in streams.",
                 Suggestion.Ask(name, known) ?? $"Use only these parameters: {string.Join(", ", known)}."
             );
+    }
+
+    private static void CheckArguments(Entry directive, Report report)
+    {
+        var values = directive.Value is ListValue list ? list.Items : [directive.Value];
+        foreach (var value in values.Select(value => value.AsLiteral()).OfType<ScalarValue>())
+            if (value.Kind == ScalarKind.String && NginxArguments.FindProblem(directive.Key, value.Text) is { } found)
+                report(value.Span, $"nginx doesn't start, because `{directive.Key}` {found.Problem}.", found.Help);
     }
 
     private static string Help(string directive, List<NginxContext> places) =>

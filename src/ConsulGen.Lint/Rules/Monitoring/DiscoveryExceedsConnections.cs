@@ -11,8 +11,12 @@ internal sealed class DiscoveryExceedsConnections : LintRule
             return;
         foreach (var datacenter in topology.Datacenters)
         {
-            var instances = topology.Effects.Catalog.ListInstances(datacenter.Name);
-            var needed = monitoring.Jobs.Sum(job => CountQueries(job.Selector, instances));
+            var queries =
+                from searched in Connections.ListDiscoveredThrough(datacenter, topology)
+                from job in monitoring.Jobs
+                where job.Searches(searched)
+                select CountQueries(job.Selector, topology.Effects.Catalog.ListInstances(searched.Name));
+            var needed = queries.Sum();
             var exceeded = Connections
                 .Find(datacenter, monitoring, ConnectionPurpose.Discovery)
                 .FirstOrDefault(c => needed > c.Limit * CountAgents(c));

@@ -10,6 +10,9 @@ internal sealed class TargetScrapedTwice : LintRule
     /// <summary>The labels that are equal for all services of a host.</summary>
     private static readonly string[] HostLabels = ["datacenter", "node", "role"];
 
+    /// <summary>Nomad's servers and clients register these services, and one process can be both.</summary>
+    private static readonly string[] NomadServices = ["nomad", "nomad-client"];
+
     public override void Check(Topology topology, Report report)
     {
         var lookups = topology.Effects.Lookups.Where(l => l.Kind == LookupKind.ScrapeJob).ToLookup(l => l.User.Name);
@@ -22,7 +25,7 @@ internal sealed class TargetScrapedTwice : LintRule
                 var services = new NameSet(first.Select(target => target.Instance.Name)).Describe("service");
                 Warn($"Prometheus scrapes the same address for {first.Count} instances of {services}.");
             }
-            else if (job.SetsAddress && (declared.Count == 0 || job.Selector.SelectsAll))
+            else if (CanShareAddress(job) && (declared.Count == 0 || job.Selector.SelectsAll))
             {
                 duplicates = FindDuplicates(job, AssumeUndeclared(job, topology));
                 if (duplicates.Count > 0)
@@ -41,6 +44,12 @@ internal sealed class TargetScrapedTwice : LintRule
         }
     }
 
+    private static bool CanShareAddress(ScrapeJob job) => job.SetsAddress || NomadServices.All(job.Selector.Names);
+
+    /// <summary>The instance's port. Nomad's API has 4646 by default, and only equality matters here.</summary>
+    private static int? FindPort(ServiceInstance instance) =>
+        instance.Port ?? (NomadServices.Contains(instance.Name) ? 4646 : null);
+
     /// <summary>The groups of targets that Prometheus would merge without the labels from Consul.</summary>
     private static List<List<ScrapeTarget>> FindDuplicates(ScrapeJob job, IEnumerable<ServiceInstance> instances)
     {
@@ -48,7 +57,7 @@ internal sealed class TargetScrapedTwice : LintRule
         if (!job.SetsAddress)
             instances =
                 from instance in instances
-                group instance by (instance.Agent.BundlePath, instance.Port) into samePort
+                group instance by (instance.Agent.BundlePath, FindPort(instance)) into samePort
                 where samePort.Count() > 1
                 from instance in samePort
                 select instance;
@@ -77,7 +86,7 @@ internal sealed class TargetScrapedTwice : LintRule
         var host = target[NodeAddress] ??= $"{instance.Agent.Name}.{instance.Agent.Datacenter}";
         target[TargetLabels.Endpoint] ??= Address.WithPort(
             instance.Definition.Text("address") ?? host,
-            instance.Port ?? AboveAllPorts + index
+            FindPort(instance) ?? AboveAllPorts + index
         );
         return target;
     }

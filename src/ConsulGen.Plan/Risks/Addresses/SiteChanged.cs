@@ -21,7 +21,7 @@ internal sealed class SiteChanged : RiskRule
             return true;
         return difference.Key switch
         {
-            "site.include" => false,
+            "site.include" or "site.ssl_protocols" => false,
             "site.auth_basic_user_file" or "site.ssl_certificate" or "site.ssl_certificate_key" =>
                 difference.Old is null || difference.New is null,
             _ => true,

@@ -111,6 +111,10 @@ public sealed partial class Feature
     /// <remarks>addIPOffset in agent/consul/state/catalog.go of 1.22.0.</remarks>
     public static readonly Feature VirtualIpsFollowBindAddress = new("1.22.0");
 
+    /// <summary>The mesh's Vault CA reads its credentials only from a few directories.</summary>
+    /// <remarks>CHANGELOG 1.22.5 (23249), and agent/connect/ca/provider_vault_auth.go of 1.22.7.</remarks>
+    public static readonly Feature VaultCredentialDirectories = new("1.22.5");
+
     /// <summary>The API refuses keys with a space at an end, a part <c>..</c>, or an escaped space.</summary>
     /// <remarks>validateKVKey in agent/kvs_endpoint.go of 1.22.7.</remarks>
     public static readonly Feature KeyNamesValidated = new("1.22.0");

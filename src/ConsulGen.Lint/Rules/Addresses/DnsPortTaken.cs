@@ -1,0 +1,22 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Lint;
+
+internal sealed class DnsPortTaken : LintRule
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // dns-forward-unusable reports a host whose resolver the inventory names.
+        foreach (var agent in topology.DistinctAgents.Where(agent => agent is { IsManaged: true, DnsForward: null }))
+            if (agent.Ports.Dns.Number == DnsService.StandardPort && ListensEverywhere(agent))
+                report(
+                    agent.SpanOf(agent.Config.At("ports", "dns")),
+                    "The agent takes port 53 on all addresses. It doesn't start on a host with a local resolver, such "
+                        + "as systemd-resolved on 127.0.0.53.",
+                    "Set `addresses.dns: \"127.0.0.1 ${address}\"`, or keep port 8600 and use `dns_forward`."
+                );
+    }
+
+    private static bool ListensEverywhere(Agent agent) => Listening.KnownBindsOf(agent, "dns").Any(Address.IsAny);
+}
