@@ -1,5 +1,6 @@
 """How the engine finds, locks and reaches machines, and gets Consul for them."""
 
+import contextlib
 import fcntl
 import functools
 import http.server
@@ -17,13 +18,30 @@ from dataclasses import replace
 from unittest import mock
 
 from consulgen_deploy.consul.api import Response, call
-from consulgen_deploy.hosts import binaries, channel, machines, relay, relay_client
+from consulgen_deploy.hosts import (
+    binaries,
+    channel,
+    machines,
+    relay,
+    relay_files,
+    relay_lock,
+    relay_state,
+    relay_client,
+)
 from consulgen_deploy.hosts.ansible_names import match_machines
 from consulgen_deploy.hosts.direct import DirectTransport
 from consulgen_deploy.model.errors import Unreachable
 from consulgen_deploy.model.options import Options
 
 from test_units import NAMES, Case
+
+
+@contextlib.contextmanager
+def relay_directory(directory):
+    with contextlib.ExitStack() as stack:
+        for module in (relay, relay_files, relay_lock, relay_state):
+            stack.enter_context(mock.patch.object(module, "DIRECTORY", str(directory)))
+        yield
 
 
 class MatchingHosts(Case):
@@ -69,8 +87,8 @@ class SshErrors(Case):
 
 class Locking(Case):
     def lock(self, run, action, **holder):
-        with mock.patch.object(relay, "DIRECTORY", str(self.directory)):
-            other = relay.update_lock("prod", {"run": run, **holder}, action)
+        with relay_directory(self.directory):
+            other = relay_lock.update_lock("prod", {"run": run, **holder}, action)
         return None if other is None else other.get("run", "nobody")
 
     def test_one_holder_at_a_time(self):
@@ -115,8 +133,8 @@ class Locking(Case):
     def test_a_write_keeps_other_parts_and_needs_the_serial_numbers_that_were_read(self):
         def write(run, known, **serials):
             parts = {name: {"serial": serial, "run": run, "data": ""} for name, serial in serials.items()}
-            with mock.patch.object(relay, "DIRECTORY", str(self.directory)):
-                return relay.write_state({"bundle": "prod"}, parts, known, run)
+            with relay_directory(self.directory):
+                return relay_state.write_state({"bundle": "prod"}, parts, known, run)
 
         self.assertEqual(write("a", {}, dc1=1, dc2=1), [])
         self.assertEqual(write("b", {"dc1": [1, "a"], "dc2": [1, "a"]}, dc1=2), [])
@@ -134,12 +152,12 @@ class Locking(Case):
 
         agent = {"unit": "consul", "bundle": "prod", "data_dir": "/none", "address": "127.0.0.1"}
         request = {"agent": agent, "holder": {"run": "a"}, "lock_action": "take", "operation": "inspect"}
-        with mock.patch.object(relay, "DIRECTORY", str(self.directory)), mock.patch("time.sleep", finish_installing):
+        with relay_directory(self.directory), mock.patch("time.sleep", finish_installing):
             self.addCleanup(os.umask, os.umask(0o077))
             self.assertEqual(relay.handle({**request, "arguments": {}})["result"]["cluster"], "prod")
 
     def test_it_expires(self):
-        with mock.patch.object(relay, "LOCK_SECONDS", -1):
+        with mock.patch.object(relay_lock, "LOCK_SECONDS", -1):
             self.lock("a", "take")
         self.assertIsNone(self.lock("b", "take"))
 
@@ -221,7 +239,7 @@ class LocalShell:
         pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
         self.processes.append(subprocess.Popen(["/bin/sh", "-c", f"echo A banner; exec {command}"], **pipes))
         opened = channel.Channel(self.processes[-1], self.processes[-1].stdin, 60)
-        opened.exchange(line.replace(relay.DIRECTORY.encode(), str(self.directory).encode()))
+        opened.exchange(line.replace(relay_files.DIRECTORY.encode(), str(self.directory).encode()))
         self.channels.append(opened)
         return opened
 
@@ -320,12 +338,12 @@ class RunningRelay(Case):
         self.assertEqual(len(self.shell.processes), 1)
 
     def test_it_ends_with_its_connection_and_the_lock_soon_after(self):
-        self.assertGreater(self.count_lock_seconds(), relay.ORPHAN_SECONDS)
+        self.assertGreater(self.count_lock_seconds(), relay_lock.ORPHAN_SECONDS)
         self.shell.channels[0].close()
         self.assertEqual(self.shell.processes[0].wait(), 0)
-        self.assertLessEqual(self.count_lock_seconds(), relay.ORPHAN_SECONDS)
+        self.assertLessEqual(self.count_lock_seconds(), relay_lock.ORPHAN_SECONDS)
         self.relay.verify_lock()
-        self.assertGreater(self.count_lock_seconds(), relay.ORPHAN_SECONDS)
+        self.assertGreater(self.count_lock_seconds(), relay_lock.ORPHAN_SECONDS)
 
     def test_a_connection_that_ended_during_a_pause_is_opened_again(self):
         self.shell.processes[0].kill()

@@ -5,7 +5,7 @@ import unittest
 from typing import Any
 from unittest import mock
 
-from consulgen_deploy.hosts import fetch, relay
+from consulgen_deploy.hosts import fetch, relay_http
 from consulgen_deploy.objects.keys import group_by_prefix
 
 LIMITED = "rate limit exceeded, try again later"
@@ -15,8 +15,8 @@ class Retries(unittest.TestCase):
     def send(self, method: str, answers: list[list[Any]], earlier: Any = None) -> tuple[int, list[float]]:
         """Returns the last status, and the pauses."""
         connection = mock.Mock(http.client.HTTPConnection)
-        with mock.patch.object(relay, "send_once", side_effect=answers), mock.patch("time.sleep") as sleep:
-            status = relay.send(connection, {"method": method}, {}, earlier)[0]
+        with mock.patch.object(relay_http, "send_once", side_effect=answers), mock.patch("time.sleep") as sleep:
+            status = relay_http.send(connection, {"method": method}, {}, earlier)[0]
         return status, [call.args[0] for call in sleep.call_args_list]
 
     def test_only_a_safe_request_is_repeated(self) -> None:

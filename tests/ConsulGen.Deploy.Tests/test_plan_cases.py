@@ -1,6 +1,6 @@
 """Each case of `consulgen plan` also runs through the engine, and both must give the same steps.
 
-EngineFixture builds each case into $ENGINE_FIXTURES/plan/NAME: old/ and new/ with the bundles, old-secrets/ and
+run.py builds each case into $ENGINE_FIXTURES/plan/NAME: old/ and new/ with the bundles, old-secrets/ and
 new-secrets/, and plan.json.
 """
 

@@ -6,7 +6,7 @@ from contextlib import AbstractContextManager
 from unittest import mock
 
 from consulgen_deploy.consul.api import Api, Request, Response
-from consulgen_deploy.hosts import relay
+from consulgen_deploy.hosts import relay_probes
 
 from simulator import commits
 from test_stories import Case
@@ -95,5 +95,5 @@ class Probes(unittest.TestCase):
     def test_the_relay_finds_a_closed_port_after_a_batch_of_open_ones(self) -> None:
         with socket.create_server(("127.0.0.1", 0), backlog=100) as listening, socket.socket() as closed:
             closed.bind(("127.0.0.1", 0))
-            targets = [listening.getsockname()] * relay.PROBES_AT_ONCE + [closed.getsockname()]
-            self.assertEqual(relay.probe_ports({}, targets), [[*closed.getsockname(), "127.0.0.1"]])
+            targets = [listening.getsockname()] * relay_probes.PROBES_AT_ONCE + [closed.getsockname()]
+            self.assertEqual(relay_probes.probe_ports({}, targets), [[*closed.getsockname(), "127.0.0.1"]])

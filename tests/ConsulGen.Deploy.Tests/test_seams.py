@@ -261,7 +261,7 @@ class Mutations(unittest.TestCase):
         self.notices("policy.approvals.list_deployed_sources", lambda facts: [], "that the planner blocks")
 
     def test_without_the_check_of_the_serial_number(self) -> None:
-        self.notices("hosts.relay.list_conflicts", lambda *_: [], "has overwritten a state", first_seed=98)
+        self.notices("hosts.relay_state.list_conflicts", lambda *_: [], "has overwritten a state", first_seed=98)
 
     def test_without_the_rule_for_unknown(self) -> None:
         broken_promise = "wasn't changed, and doesn't work now"

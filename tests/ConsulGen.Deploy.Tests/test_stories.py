@@ -1,4 +1,4 @@
-"""Deployments on damaged clusters, in the simulator. EngineFixture builds the bundles into $ENGINE_FIXTURES."""
+"""Deployments on damaged clusters, in the simulator. run.py builds the bundles into $ENGINE_FIXTURES."""
 
 from __future__ import annotations
 

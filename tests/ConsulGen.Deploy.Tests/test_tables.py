@@ -12,6 +12,7 @@ from consulgen_deploy.commands.status.catalog_status import keep_lasting
 from consulgen_deploy.consul.raft import Peer
 from consulgen_deploy.model.errors import DeployError
 from consulgen_deploy.model.identities import convert_identity, is_same_host
+from consulgen_deploy.objects.acl_rules import flatten_rules
 from consulgen_deploy.phases.health import quorum
 from pool_script import consul_pool
 
@@ -181,3 +182,16 @@ class StoredIdentities(unittest.TestCase):
     def test_install_sh(self) -> None:
         script = "source ./record.sh; convert_identity '{}' result; printf %s \"$result\""
         self.compare(lambda stored: run_bash(script.format(stored)))
+
+
+class AclRules(unittest.TestCase):
+    def test_the_engine_reads_what_lint_reads(self) -> None:
+        rows = read_table("acl-rules")
+        for expected, text in rows:
+            with self.subTest(text):
+                fields = flatten_rules(text.replace("\\n", "\n"))
+                read = "; ".join(sorted(f"{path[len('Rules[') : -1]}={level}" for path, level in fields.items()))
+                if expected:
+                    self.assertEqual(read, expected)
+                else:
+                    self.assertNotEqual(read, rows[0][0])

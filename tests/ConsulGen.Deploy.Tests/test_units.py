@@ -1,4 +1,4 @@
-"""Parts of the engine that need no cluster. EngineFixture builds the bundles into $ENGINE_FIXTURES."""
+"""Parts of the engine that need no cluster. run.py builds the bundles into $ENGINE_FIXTURES."""
 
 import gzip
 import hashlib

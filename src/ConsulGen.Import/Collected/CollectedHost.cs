@@ -46,7 +46,7 @@ public sealed class CollectedHost
 
     /// <summary>
     /// Reports members that weren't collected, and agents that may belong to another cluster. The members come from
-    /// Serf's snapshot file, which can lack the last ones that joined (findings/consul-serf-snapshot-lacks-member.sh).
+    /// Serf's snapshot file, which can lack the last ones that joined, because it is buffered (1.7.3 and 1.22.7).
     /// </summary>
     internal static void CheckMembers(List<ImportedHost> hosts, FindingBag findings)
     {

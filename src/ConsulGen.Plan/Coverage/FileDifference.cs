@@ -3,6 +3,8 @@ using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
+using DiffPlex;
+using DiffPlex.Chunkers;
 
 namespace ConsulGen.Plan;
 
@@ -13,6 +15,9 @@ internal static class FileDifference
     private const int MaxVariants = 3;
     private const int MaxLineLength = 200;
     private const int MaxComparisons = 1_000_000;
+
+    /// <summary>A carriage return stays a part of its line.</summary>
+    private static readonly CustomFunctionChunker Lines = new(text => text.Split('\n'));
 
     /// <summary>
     /// For each changed file, a line <c>@ HOST:PATH</c>, and then lines that start with <c>-</c> or <c>+</c>.
@@ -150,24 +155,9 @@ internal static class FileDifference
 
         var left = isAligned ? [.. before.Select(WithoutAlignment)] : before;
         var right = isAligned ? [.. after.Select(WithoutAlignment)] : after;
-        var common = CountCommonLines(left, right);
         var lines = new List<string>();
-        var i = 0;
-        var j = 0;
-        while (i < left.Length && j < right.Length)
-        {
-            if (left[i] == right[j])
-            {
-                i++;
-                j++;
-            }
-            else if (common[i + 1][j] >= common[i][j + 1])
-                lines.Add($"- {before[i++]}".TrimEnd());
-            else
-                lines.Add($"+ {after[j++]}".TrimEnd());
-        }
-
-        lines.AddRange(Mark(before[i..], after[j..]));
+        foreach (var hunk in FindHunks(left, right))
+            lines.AddRange(Mark(before[hunk.Removed], after[hunk.Added]));
         var block = Mark(before, after);
         var differsOnlyInSpaces = lines.Count == 0;
         if (differsOnlyInSpaces)
@@ -179,19 +169,16 @@ internal static class FileDifference
         return onlyMoves && block.Count <= MaxLines ? block : lines;
     }
 
-    /// <summary>For each pair of positions: the length of the longest common subsequence from there on.</summary>
-    private static int[][] CountCommonLines(string[] left, string[] right)
-    {
-        int[][] count = [.. Enumerable.Range(0, left.Length + 1).Select(_ => new int[right.Length + 1])];
-        for (var i = left.Length - 1; i >= 0; i--)
-            for (var j = right.Length - 1; j >= 0; j--)
-            {
-                var withoutThisPair = Math.Max(count[i + 1][j], count[i][j + 1]);
-                count[i][j] = left[i] == right[j] ? count[i + 1][j + 1] + 1 : withoutThisPair;
-            }
+    /// <summary>The lines of each text that aren't in their longest common subsequence.</summary>
+    public static IEnumerable<(Range Removed, Range Added)> FindHunks(string[] old, string[] next) =>
+        // Each line gets a prefix, because DiffPlex takes one empty line for no line.
+        from block in Differ.Instance.CreateDiffs(Join(old), Join(next), false, false, Lines).DiffBlocks
+        select (
+            block.DeleteStartA..(block.DeleteStartA + block.DeleteCountA),
+            block.InsertStartB..(block.InsertStartB + block.InsertCountB)
+        );
 
-        return count;
-    }
+    private static string Join(string[] lines) => string.Join('\n', lines.Select(line => " " + line));
 
     public static bool IsHcl(string path) => path.EndsWith(".hcl", StringComparison.Ordinal);
 

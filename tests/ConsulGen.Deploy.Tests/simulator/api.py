@@ -6,7 +6,7 @@ import re
 from typing import Any
 from urllib.parse import parse_qsl, unquote
 
-from consulgen_deploy.hosts.relay import select_fields
+from consulgen_deploy.hosts.relay_http import select_fields
 from consulgen_deploy.model.contract import parse_version
 
 from .datacenter import Datacenter
@@ -54,7 +54,7 @@ class Call:
             answer: Answer = handler(*self.parts[1:])
         except Refused as refused:
             return refused.answer
-        if self.fields and isinstance(answer[1], list):  # as relay.py does
+        if self.fields and isinstance(answer[1], list):  # as relay_http.py does
             return answer[0], [select_fields(item, self.fields) for item in answer[1]]
         return answer
 

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import json
-import os
 import random
-import shlex
 import shutil
 import subprocess
 from dataclasses import dataclass, replace
@@ -296,10 +294,9 @@ def list_commands(directory: Path) -> list[list[str]]:
     return commands + pool_commits.list_commands(directory)
 
 
-def build(directory: Path) -> None:
-    """With the command in the variable CONSULGEN. `dotnet test` does the same in its own process, which is faster."""
+def build(program: Path, directory: Path) -> None:
     for arguments in list_commands(directory):
         if arguments[0] == "cp":
             shutil.copytree(arguments[1], arguments[2])
         else:
-            subprocess.run([*shlex.split(os.environ["CONSULGEN"]), *arguments], check=True, stdout=subprocess.DEVNULL)
+            subprocess.run([program, *arguments], check=True, stdout=subprocess.DEVNULL)

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from consulgen_deploy.hosts import relay
+from consulgen_deploy.hosts import relay_lock
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.options import Options
 from consulgen_deploy.policy.approvals import compute_approval
@@ -199,7 +199,7 @@ class Story:
     def _let_colleague_deploy(self, colleague: Colleague, generation: int) -> None:
         locks = {machine: machine.lock for machine in self.world.machines.values()}
         if colleague.way == "waits":
-            self.world.now += relay.LOCK_SECONDS  # Nothing else happens in this time.
+            self.world.now += relay_lock.LOCK_SECONDS  # Nothing else happens in this time.
         self.deploy(colleague.variant, generation, prune_all=True, take_lock=colleague.way != "waits")
         if colleague.way == "races":
             for machine, lock in locks.items():

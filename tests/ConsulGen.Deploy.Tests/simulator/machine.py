@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from consulgen_deploy.hosts import relay
+from consulgen_deploy.hosts import relay_answers, relay_files, relay_lock, relay_state
 from consulgen_deploy.hosts.machines import CommandResult, needs_own_process
 from consulgen_deploy.model.errors import CantWrite, NoConnection, Unreachable
 from consulgen_deploy.model.state import Parts
@@ -169,8 +169,8 @@ class Machine:
         path = stem.format(f"20270101T{self.world.snapshot_count:06}Z") + ".snap"
         self.snapshots[path] = copy.deepcopy(agent.data.log.store) if agent.data.log else Store()
         self.saved_at[path] = self.world.now
-        if path.startswith(relay.DIRECTORY):
-            for old in sorted(fnmatch.filter(self.snapshots, stem.format("*Z") + ".snap"))[: -relay.COPIES_KEPT]:
+        if path.startswith(relay_files.DIRECTORY):
+            for old in sorted(fnmatch.filter(self.snapshots, stem.format("*Z") + ".snap"))[: -relay_files.COPIES_KEPT]:
                 del self.snapshots[old]
         return path
 
@@ -191,7 +191,7 @@ class Machine:
     def _require_disk(self) -> None:
         """Raises what the engine makes of the answers of relay.py and install.sh."""
         if self.disk_fault:
-            self.world.sleep(relay.DISK_SECONDS if self.disk_fault == "hung" else 0)
+            self.world.sleep(relay_answers.DISK_SECONDS if self.disk_fault == "hung" else 0)
             raise CantWrite(f"{self.address} can't write to its disk: {self.disk_fault}")
 
     # --- The port of the engine ---
@@ -224,10 +224,10 @@ class Machine:
         action, holder = request["lock_action"], request["holder"]
         if action or request["operation"] != "send_all":
             self._require_disk()
-        if action and not relay.may_use_lock(self.lock, holder, action, self.world.now):
+        if action and not relay_lock.may_use_lock(self.lock, holder, action, self.world.now):
             return {"locked_by": self.lock and {**self.lock, "expires_in": int(self.lock["expires"] - self.world.now)}}
         if action:
-            self.lock = {} if action == "release" else {**holder, "expires": self.world.now + relay.LOCK_SECONDS}
+            self.lock = {} if action == "release" else {**holder, "expires": self.world.now + relay_lock.LOCK_SECONDS}
         if action == "take":
             self.seen_states[holder["run"][:8]] = self.state
         unit = self._find_unit(request["agent"]["unit"], request["agent"]["key_in_bundle"])
@@ -258,7 +258,7 @@ class Machine:
     def _relay_write_state(
         self, unit: Unit | None, data_dir: str, parts: Parts, known: dict[str, Any], run: str
     ) -> list[str]:
-        conflicts = relay.list_conflicts(self.state, known, run)
+        conflicts = relay_state.list_conflicts(self.state, known, run)
         if parts and not conflicts:
             if self.state != self.seen_states[run]:
                 raise BrokenPromise(f"a run has overwritten a state on {self.address} that it hadn't read")

@@ -516,7 +516,7 @@ public sealed class LauncherTests : IDisposable
             environment:
             [
                 ("PYTHONPATH", string.Join(':', modules.Select(Repository.PathOf))),
-                .. Engine.EngineFixture.BytecodeVariables,
+                .. EnginePython.BytecodeVariables,
                 .. environment,
             ]
         );

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Engine;
-
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>How a bundle's <c>deploy/run.py</c> decrypts secrets without consulgen.</summary>
@@ -16,7 +14,7 @@ public sealed class VaultCommandTests
             "bash",
             ["-c", Script],
             directory: scratch.Path,
-            environment: [("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")), .. EngineFixture.BytecodeVariables]
+            environment: [("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")), .. EnginePython.BytecodeVariables]
         );
 
         Assert.Equal("one} 1\ntwo} 2\nthree} 3\nfour} 4\nfive} 4\n", ran.Out + ran.Error);
@@ -31,7 +29,7 @@ public sealed class VaultCommandTests
             "bash",
             ["-euc", TestScript.Read("vault/find-accessor.sh"), "bash", .. Tool.Program],
             directory: scratch.Path,
-            environment: [("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")), .. EngineFixture.BytecodeVariables]
+            environment: [("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")), .. EnginePython.BytecodeVariables]
         );
 
         Assert.Equal("decrypted: state.key\nis right: True\n", ran.Out + ran.Error);

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Engine;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Objects that others write too, on a real agent on loopback.</summary>
@@ -15,7 +13,7 @@ public sealed class LiveObjectTests
         var ran = Run.Program(
             "python3",
             ["-B", "-m", "unittest", "test_objects"],
-            directory: EngineFixture.TestDirectory,
+            directory: EnginePython.TestDirectory,
             minutes: 15,
             environment:
             [

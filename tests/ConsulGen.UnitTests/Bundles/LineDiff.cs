@@ -38,56 +38,26 @@ internal static class LineDiff
     /// <summary>Marks all lines of both files. Their longest common subsequence is unchanged.</summary>
     private static List<Line> Align(string[] old, string[] next)
     {
-        var common = MeasureCommonSubsequences(old, next);
         List<Line> lines = [];
-        var hunkStart = 0;
-        var (i, j) = (0, 0);
-        while (i < old.Length || j < next.Length)
+        var position = 0;
+        foreach (var (removed, added) in FileDifference.FindHunks(old, next))
         {
-            if (i < old.Length && j < next.Length && old[i] == next[j])
+            lines.AddRange(old[position..removed.Start].Select(text => new Line(Unchanged, text)));
+            var hunkStart = lines.Count;
+            lines.AddRange(old[removed].Select(text => new Line(Removed, text)));
+            foreach (var text in next[added])
             {
-                lines.Add(new(Unchanged, old[i]));
-                hunkStart = lines.Count;
-                i++;
-                j++;
-            }
-            else if (j == next.Length || (i < old.Length && common[i + 1][j] >= common[i][j + 1]))
-            {
-                lines.Add(new(Removed, old[i]));
-                i++;
-            }
-            else
-            {
-                var word = FirstWord(next[j]);
+                var word = FirstWord(text);
                 var earlier = lines.FindIndex(hunkStart, line => line.Mark == Removed && FirstWord(line.Text) == word);
                 if (earlier >= 0)
                     lines.RemoveAt(earlier);
-                lines.Add(new(earlier >= 0 ? Replaced : Added, next[j]));
-                j++;
+                lines.Add(new(earlier >= 0 ? Replaced : Added, text));
             }
+
+            position = removed.End.Value;
         }
 
-        return lines;
-    }
-
-    /// <summary>
-    /// Element [i][j] is the length of the longest common subsequence of <c>old[i..]</c> and <c>next[j..]</c>.
-    /// </summary>
-    private static int[][] MeasureCommonSubsequences(string[] old, string[] next)
-    {
-        int[][] lengths = [.. Enumerable.Range(0, old.Length + 1).Select(_ => new int[next.Length + 1])];
-        for (var i = old.Length - 1; i >= 0; i--)
-        {
-            for (var j = next.Length - 1; j >= 0; j--)
-            {
-                if (old[i] == next[j])
-                    lengths[i][j] = lengths[i + 1][j + 1] + 1;
-                else
-                    lengths[i][j] = Math.Max(lengths[i + 1][j], lengths[i][j + 1]);
-            }
-        }
-
-        return lengths;
+        return [.. lines, .. old[position..].Select(text => new Line(Unchanged, text))];
     }
 
     /// <summary>With its indentation, and up to a space or an equals sign.</summary>

@@ -10,6 +10,7 @@ public sealed partial class CopyrightTests
     /// <summary>Debian's names of licenses.</summary>
     private static readonly Dictionary<string, string> DebianNames = new(StringComparer.Ordinal)
     {
+        ["Apache-2.0"] = "Apache-2.0",
         ["BSD-3-Clause"] = "BSD-3-clause",
         ["MIT"] = "Expat",
     };

@@ -15,12 +15,26 @@ public class AclRuleReaderTests
         Assert.NotEmpty(findings.Findings);
     }
 
+    public static TheoryData<string> Table => [.. CaseTable.ReadRows("acl-rules")];
+
     [Theory]
-    [InlineData("service \"web\" { policy = \"write\" } # a comment")]
+    [MemberData(nameof(Table))]
+    public void reads_what_the_engine_reads(string row)
+    {
+        var cells = row.Replace("\\n", "\n", StringComparison.Ordinal).Split('\t');
+        var findings = new FindingBag();
+        var rules = AclRuleReader.ReadFile(new SourceText("a.hcl", cells[1]), findings);
+        var fields = rules
+            .Select(rule => $"{rule.Subject}={rule.Access}")
+            .Concat(rules.Where(r => r.Intentions is not null).Select(r => $"{r.Subject} intentions={r.Intentions}"))
+            .Order(StringComparer.Ordinal);
+        Assert.Equal(cells[0] == "", findings.Findings.Count > 0);
+        Assert.Equal(cells[0], findings.Findings.Count > 0 ? "" : string.Join("; ", fields));
+    }
+
+    [Theory]
+    [InlineData("service \"web\" { policy = \"write\" }")]
     [InlineData("\ufeffservice web {\r\n  policy = \"write\",\r\n}\r\n")]
-    [InlineData("service = { web = { policy = \"write\" } }")]
-    [InlineData("""{ "service": { "web": { "policy": "write" } } }""")]
-    [InlineData("""{ "service": [{ "web": [{ "policy": "write" }] }] }""")]
     public void each_spelling_gives_the_same_rule(string text)
     {
         var findings = new FindingBag();

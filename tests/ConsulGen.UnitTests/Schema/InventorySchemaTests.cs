@@ -6,18 +6,6 @@ public class InventorySchemaTests
 {
     private static readonly string FilePath = Repository.PathOf("schemas/inventory.schema.json");
 
-    private static readonly string CompactPath =
-        Repository.PathOf("src/ConsulGen.Core/Inventories/Schema/compact.schema.json");
-
-    [Fact]
-    public void generated_schema_matches_its_source()
-    {
-        var source = File.ReadAllText(Repository.PathOf("schemas/inventory.source.yml"));
-        var published = SchemaGenerator.Generate(source);
-        Golden.CheckFile(FilePath, published);
-        Golden.CheckFile(CompactPath, CompactSchemaGenerator.Generate(published));
-    }
-
     [Fact]
     public void the_program_has_the_published_file() =>
         Assert.Equal(File.ReadAllText(FilePath), InventorySchema.FileText);

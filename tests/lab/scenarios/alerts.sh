@@ -184,7 +184,7 @@ current=$(leader web1)
 follower=$(list_followers | tail -n 1)
 drop_packets "$follower" 'tcp dport 8300'
 drop_packets other1 'tcp sport 8503'
-expect ConsulPeeringDown ConsulSlowLeaderContact # See findings/nomad-autopilot-trusts-unreachable-server.sh.
+expect ConsulPeeringDown ConsulSlowLeaderContact # Autopilot of 1.22.7 trusts a server that it can't reach.
 curl -sS -X PUT "$current:8500/v1/kv/many/[1-300]" >"$output"
 expect ConsulNoFailureTolerance ConsulPeeringDown ConsulSlowLeaderContact ConsulUnhealthy
 shows Healthy '== 0'

@@ -85,7 +85,7 @@ eventually() { # COMMAND...: within WITHIN seconds, by default 90
 }
 
 write_key() { # KEY
-    api web1 status/leader &>/dev/null || : # See findings/consul-first-write-after-server-restart.sh.
+    api web1 status/leader &>/dev/null || : # Up to 1.22.7, the first request after a server's restart fails.
     [[ $(api web1 "kv/$1" -X PUT -d x) == true ]]
 }
 

@@ -42,7 +42,7 @@ fails 'token:alice' launch apply --yes --prune token:alice --timeout 5
 says "dc2 hasn't replicated"
 can_write b1 "$alice"
 on b1 nft delete table ip cut
-succeeds launch apply --yes --timeout 240 # findings/consul-datacenter-stays-offline-after-repair.sh
+succeeds launch apply --yes --timeout 240 # Consul 1.21.4 needs up to 3 minutes to notice the repair.
 cannot_write b1 "$alice"
 succeeds launch status
 

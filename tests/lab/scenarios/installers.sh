@@ -10,7 +10,7 @@ cd "$HOME/pki" && "$consul" tls ca create >/dev/null && "$consul" tls cert creat
 
 put() { on "$1" "install -D ${3:--m 644} /dev/stdin $2"; } # HOST PATH [OPTIONS OF install]
 is_complete() { [[ $(api server1 health/state/passing | grep -o '"serfHealth"' | wc -l) == 3 ]]; }
-has_saved_members() { # See findings/consul-serf-snapshot-lacks-member.sh.
+has_saved_members() { # Serf writes its buffer only with a later event (1.7.3 and 1.22.7).
     api server1 event/fire/save -X PUT
     on server1 'grep -c "^alive: web" /opt/consul/serf/local.snapshot' | grep -x 2
 }

@@ -43,7 +43,7 @@ for name in s4 s5 s6; do on "$name" 'systemctl restart consul' && await_ready "$
 eventually launch status
 
 title 'restore into the running cluster'
-eventually api w1 kv/newer -X PUT -d x # See findings/consul-first-write-after-server-restart.sh.
+eventually api w1 kv/newer -X PUT -d x # Up to 1.22.7, the first write after a server's restart fails.
 succeeds launch restore backup --yes --accept data-lost
 [[ $(api s4 'kv/?keys') != *newer* && $(zcat backup.before-restore-*/consul.snap | grep -ac newer) != 0 ]]
 await_ready w1 w2

@@ -127,7 +127,7 @@ def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) 
     """Makes the API's datacenter forget agents that have stopped. Returns a sentence for each trace that it found.
 
     It leaves a member alone until gossip reports it as failed. If it pruned a member that still ran, or that came back
-    soon, Consul would never list it again: see findings/consul-pruned-member-stays-hidden.sh.
+    soon, Consul would never list it again: Serf erases it, but its failure detector doesn't (1.7.3 and 1.21.4).
     """
     lan_body, wan_body, raft = api.read(
         call_members(), call_members(wan=True), call("GET", "operator/raft/configuration")
@@ -175,7 +175,7 @@ def ask_to_refute_leave(api: Api, members: Members, nodes: Iterable[str]) -> Non
 def ask_to_refute_wan_leave(api: Api, wan_members: Members, servers: Iterable[Host], contract: Contract) -> bool:
     """Makes running servers that the WAN pool lists as leaving join it again. Returns whether there were any.
 
-    Autopilot causes that during a slow restart: see findings/consul-restarted-server-stays-leaving.sh.
+    Autopilot causes that during a restart of about 20 s, which only the LAN pool notices (1.7.3 and 1.21.4).
     api: of the servers' datacenter. Before Consul 1.11, only the request for its LAN pool reaches the WAN pool.
     """
     requests = []

@@ -10,15 +10,15 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.release import __version__
 
-NEWEST_TESTED = (2, 22)  # as in AnsibleVersion.cs
+from ..model.constants import NEWEST_ANSIBLE
 
 
 def describe_untested_version() -> str:
     """Returns how to install a tested Ansible, or an empty text if this one isn't newer than those."""
     installed = tuple(int(number) for number in __version__.split(".")[:2])
-    if installed <= NEWEST_TESTED:
+    if installed <= NEWEST_ANSIBLE:
         return ""
-    major, minor = NEWEST_TESTED
+    major, minor = NEWEST_ANSIBLE
     return (
         f"You have ansible-core {__version__}, but ConsulGen was tested only up to {major}.{minor}. "
         f"To install a tested version, run: pipx install --force 'ansible-core<{major}.{minor + 1}'"

@@ -12,7 +12,7 @@ import threading
 import time
 from typing import IO
 
-from .relay import ANSWER
+from .relay_answers import ANSWER
 
 BLOCK_SIZE = 1 << 16
 KEPT_ERROR_BYTES = 4000

@@ -11,7 +11,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from ..consul.api import Request, Response
-from ..hosts import relay
+from ..hosts import relay_http
 from ..model.errors import DeployError, describe_os_error
 
 EXPIRED = 10  # X509_V_ERR_CERT_HAS_EXPIRED of OpenSSL
@@ -36,7 +36,7 @@ class TlsConnection(http.client.HTTPConnection):
     default_port = 443
 
     def __init__(self, address: str, context: ssl.SSLContext, server_name: str) -> None:
-        super().__init__(address, timeout=relay.TIMEOUT_SECONDS)
+        super().__init__(address, timeout=relay_http.TIMEOUT_SECONDS)
         self._tls = context
         self._server_name = server_name
         self.certificate = ""  # that the server has shown, in PEM format
@@ -81,7 +81,7 @@ class DirectTransport:
             for request in requests:
                 earlier = responses[-1] if responses else None
                 forwarded = vars(self._forward(request))
-                responses.append(Response(*relay.send(connection, forwarded, self._headers, earlier)))
+                responses.append(Response(*relay_http.send(connection, forwarded, self._headers, earlier)))
                 self._check_proxy(responses[-1])
         except ssl.SSLCertVerificationError as error:
             if error.verify_code == EXPIRED and self._renewal:
@@ -90,7 +90,7 @@ class DirectTransport:
                 f"{self.name} has no valid certificate: {error.verify_message.rstrip('.')}. It must be signed by "
                 f"{self._trusted}, and be valid for the URL's host name or for CONSUL_TLS_SERVER_NAME."
             ) from None
-        except relay.CONNECTION_ERRORS as error:
+        except relay_http.CONNECTION_ERRORS as error:
             if isinstance(error, ssl.SSLError) and "ALERT" in str(error):
                 raise DeployError(f"{self.name} rejects the connection: {error.reason}. {CLIENT_HELP}") from None
             while len(responses) < len(requests):
@@ -115,8 +115,8 @@ class DirectTransport:
         if self._tls:
             return TlsConnection(self._url.netloc, self._tls, os.environ.get("CONSUL_TLS_SERVER_NAME", ""))
         if self._url.scheme == "unix":
-            return relay.UnixConnection(self._url.path)
-        return http.client.HTTPConnection(self._url.netloc, timeout=relay.TIMEOUT_SECONDS)
+            return relay_http.UnixConnection(self._url.path)
+        return http.client.HTTPConnection(self._url.netloc, timeout=relay_http.TIMEOUT_SECONDS)
 
     def _forward(self, request: Request) -> Request:
         """Returns the request with the URL's path as a prefix, and for this transport's datacenter."""
@@ -136,7 +136,7 @@ def create_tls_context(ca: str) -> ssl.SSLContext:
     }
     try:
         # If the cluster's CA is given, trust only that one, and ignore CONSUL_CACERT and CONSUL_CAPATH.
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if ca else relay.create_tls_context({"ca": files["ca"]})
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if ca else relay_http.create_tls_context({"ca": files["ca"]})
         context.check_hostname = True
         if ca:
             context.load_verify_locations(cadata=ca)

@@ -25,7 +25,7 @@ from typing import Any, NamedTuple, Protocol, TypeVar
 from ..model.errors import CantWrite, DeployError, NoConnection, Unreachable
 from ..model.log import LOG
 from .channel import Channel
-from .relay import ANSWER, mask
+from .relay_answers import ANSWER, mask
 from .relay_data import DATA_OPERATIONS
 
 Item = TypeVar("Item")
@@ -149,6 +149,8 @@ COPY_SNAPSHOT = 'umask 077 && mkdir -p "${2%/*}" && cp "$1" "$2" || { rm -f "$2"
 
 # Red Hat Enterprise Linux 8 has only platform-python.
 FIND_PYTHON = "$(command -v python3 || command -v /usr/libexec/platform-python || echo python3)"
+# The relay's modules. Each imports only earlier ones.
+RELAY_MODULES = [*(f"relay_{part}" for part in ("answers", "files", "http", "probes", "lock", "state")), "relay"]
 # Loads the relay's source code from the first line of standard input, which `format_start` writes.
 START_RELAY = """
 import json, sys, types
@@ -203,7 +205,7 @@ class ShellMachine:
                     return
             except TimeoutError as error:
                 raise NoConnection(self._shell.name, str(error)) from None
-            self._channel = self._shell.open_channel(self._relay_command, format_start(["relay"], None))
+            self._channel = self._shell.open_channel(self._relay_command, format_start(RELAY_MODULES, None))
 
     def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
         if self._disk_hang:
@@ -251,8 +253,8 @@ class ShellMachine:
 
     def _send_to_relay(self, request: dict[str, Any]) -> str:
         if needs_own_process(request):
-            return self._run_relay_once(["relay", "relay_data"], request)
-        return self._ask_running_relay(request) or self._run_relay_once(["relay"], request)
+            return self._run_relay_once([*RELAY_MODULES, "relay_data"], request)
+        return self._ask_running_relay(request) or self._run_relay_once(RELAY_MODULES, request)
 
     def _ask_running_relay(self, request: dict[str, Any]) -> str:
         """Returns the running relay's answer, or an empty text if no relay runs.

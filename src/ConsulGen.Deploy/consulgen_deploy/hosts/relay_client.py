@@ -81,7 +81,7 @@ class WrongMachine(DeployError):
 class Relay:
     """Works on the machine of one agent. Each method is one round trip. Once it has the lock, each one renews it.
 
-    relay.py and relay_data.py explain the operations.
+    relay.py and relay_data.py list the operations.
     """
 
     def __init__(self, name: str, machine: Machine, agent: dict[str, str], lock: Lock, options: Options) -> None:

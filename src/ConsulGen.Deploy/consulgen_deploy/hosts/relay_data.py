@@ -25,19 +25,10 @@ import time
 import zlib
 from typing import IO, Any, Dict, List, Set, Tuple
 
-from .relay import (
-    BLOCK_SIZE,
-    CONNECTION_ERRORS,
-    DIRECTORY,
-    OPERATIONS,
-    Json,
-    connect,
-    keep_copy,
-    prepare_copy,
-    removed_after_failure,
-    send_all,
-    sync,
-)
+from .relay import OPERATIONS
+from .relay_answers import Json
+from .relay_files import BLOCK_SIZE, DIRECTORY, keep_copy, prepare_copy, removed_after_failure, sync
+from .relay_http import CONNECTION_ERRORS, connect, send_all
 
 CLONE_NEWNET = 0x40000000  # linux/sched.h
 LONGEST_MATCH = 1000  # A match in `search_snapshot` can have at most this many bytes.

@@ -10,12 +10,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
 
+from .constants import DESKTOP_FILES
 from .contract import Cluster, Contract, Host
 from .errors import DeployError, list_names
 
 SOURCE_PATH = "deploy/source.json"  # the inventory of this bundle, without the values of secrets
 UNUSED_PATHS = ("deploy/.gitignore", "deploy/inventory.yml")
-DESKTOP_FILES = (".ds_store", ".directory", "desktop.ini", "thumbs.db")  # as in DesktopFile.cs
 
 
 def is_desktop_file(name: str) -> bool:

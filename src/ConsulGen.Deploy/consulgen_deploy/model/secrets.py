@@ -15,12 +15,11 @@ from pathlib import Path
 from typing import Any, NamedTuple, Optional
 
 from .clock import format_utc_now
+from .constants import FINGERPRINT_LENGTH, INDEX_FORMAT
 from .contract import Cluster, SecretLocation
 from .errors import DeployError
 
 VAULT_HEADER = b"$ANSIBLE_VAULT"
-FINGERPRINT_LENGTH = 16  # as in SecretIndex.cs
-INDEX_FORMAT = 3  # as in SecretIndex.cs
 STATE_KEY = "state.key"  # Signs the deployment state.
 UUID_PATTERN = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 

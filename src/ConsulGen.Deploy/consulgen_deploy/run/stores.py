@@ -10,8 +10,8 @@ from typing import Any, Protocol
 from ..consul.api import Api, call
 from ..consul.raft import compute_quorum, find_ip
 from ..hosts.machines import Machines
-from ..hosts.relay import parse_parts
 from ..hosts.relay_client import Lock, Locked, LockLost, Relay
+from ..hosts.relay_state import parse_parts
 from ..model.errors import DeployError, Unreachable
 from ..model.options import STATE_LOST, UNKNOWN_SECRETS, UNSIGNED_STATE, Options
 from ..model.state import Parts

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 
 from ...hosts.report import Action
+from ...model.constants import RESTART_PERCENT
 from ...model.contract import Host, name_hosts
 from ...policy.addresses import find_address_to_keep
 from ...policy.facts import Facts
@@ -23,8 +24,6 @@ from ..step import Step
 from .host_changes import change_hosts
 from .removal import decide_removal_before_successors
 from .stale_nodes import decide_node_repairs
-
-RESTART_PERCENT = 20  # This share of a service's hosts may restart at once, as in RestartBatches.cs.
 
 
 def decide_primary_gateways(facts: Facts) -> Iterator[Step]:

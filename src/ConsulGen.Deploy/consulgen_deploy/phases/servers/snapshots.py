@@ -10,7 +10,8 @@ from pathlib import Path
 from ...consul.api import Api, call
 from ...consul.raft import write_probe
 from ...hosts.direct import DirectTransport
-from ...hosts.relay import DIRECTORY, INSUFFICIENT_STORAGE
+from ...hosts.relay_files import DIRECTORY
+from ...hosts.relay_http import INSUFFICIENT_STORAGE
 from ...model.errors import ApiError, CantWrite, DeployError, TimedOut
 from ...model.options import NO_SNAPSHOT
 from ...policy.differences import describe_missing_data
