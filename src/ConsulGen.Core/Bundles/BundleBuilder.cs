@@ -94,11 +94,17 @@ public static class BundleBuilder
 
     /// <summary>The files of all emitters for the host's machine, in ordinal order of paths.</summary>
     /// <param name="withCustomFiles">Includes files from the inventory's <c>files</c>.</param>
-    public static List<HostFile> PlacedFiles(Host host, Topology topology, bool withCustomFiles = true)
+    /// <param name="withConfiguration">Includes those of an agent in its <c>config_dir</c>.</param>
+    public static List<HostFile> PlacedFiles(
+        Host host,
+        Topology topology,
+        bool withCustomFiles = true,
+        bool withConfiguration = true
+    )
     {
         var hostEmitters = EmitterCatalog.Hosts.Where(emitter => withCustomFiles || emitter is not CustomFileEmitter);
         var files = host is Agent agent
-            ? RenderAgentFiles(agent, topology, hostEmitters)
+            ? RenderAgentFiles(agent, topology, hostEmitters, withConfiguration)
             : RenderBalancerFiles((LoadBalancer)host, topology, hostEmitters);
         for (var i = 0; i < files.Count; i++)
             if (host.ResolveLinks(files[i].Path) is var path && path != files[i].Path)
@@ -110,9 +116,14 @@ public static class BundleBuilder
 
     private static int ByPath(HostFile a, HostFile b) => string.CompareOrdinal(a.Path, b.Path);
 
-    private static List<HostFile> RenderAgentFiles(Agent agent, Topology topology, IEnumerable<IHostEmitter> emitters)
+    private static List<HostFile> RenderAgentFiles(
+        Agent agent,
+        Topology topology,
+        IEnumerable<IHostEmitter> emitters,
+        bool withConfiguration
+    )
     {
-        var canUseCache = !topology.Templates.HasReplacements && topology.Alike.GroupOf(agent) is not null;
+        var canUseCache = !topology.Templates.ReplacesHostFiles && topology.Alike.GroupOf(agent) is not null;
         if (!canUseCache)
             return Render(agent, _ => true);
         var files = Render(agent, emitter => emitter is not ICachedEmitter);
@@ -123,7 +134,7 @@ public static class BundleBuilder
         List<HostFile> Render(Agent target, Func<object, bool> includes) =>
             [
                 .. EmitterCatalog
-                    .Agents.Where(e => includes(e))
+                    .Agents.Where(e => includes(e) && (withConfiguration || e.Kind != FileKind.Agent))
                     .SelectMany(e => e.Emit(target, topology.TemplatesFor(target)), AddKind),
                 .. emitters.Where(e => includes(e)).SelectMany(e => e.Emit(target, topology), AddKind),
             ];

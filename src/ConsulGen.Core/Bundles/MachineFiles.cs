@@ -148,8 +148,11 @@ public static class MachineFiles
         if (topology.GetCustomFiles(host) is not { IsEmpty: false } custom)
             return false;
         var found = false;
+        // Only the files in this directory differ on each host, and take time to render.
+        var isNearConfiguration = host is Agent { Install.ConfigDir: var directory }
+            && custom.Any(own => PathsConflict(host.ResolveLinks(own.File.Path), host.ResolveLinks(directory)));
         var taken = BundleBuilder
-            .PlacedFiles(host, topology, withCustomFiles: false)
+            .PlacedFiles(host, topology, withCustomFiles: false, withConfiguration: isNearConfiguration)
             .Select(f => f.Path)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
         taken.UnionWith([HostPermissions.GetUsersPath(host), HostPermissions.GetModesPath(host)]);
@@ -191,5 +194,7 @@ public static class MachineFiles
         path.Equals(other, StringComparison.OrdinalIgnoreCase) || IsBelow(path, other) || IsBelow(other, path);
 
     private static bool IsBelow(string path, string directory) =>
-        path.StartsWith(directory + "/", StringComparison.OrdinalIgnoreCase);
+        path.Length > directory.Length
+        && path[directory.Length] == '/'
+        && path.StartsWith(directory, StringComparison.OrdinalIgnoreCase);
 }

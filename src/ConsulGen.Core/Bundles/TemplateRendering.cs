@@ -13,7 +13,7 @@ public static class TemplateRendering
     {
         if (templates == TemplateSet.BuiltIn)
             return topology;
-        if (!templates.HasReplacements)
+        if (!templates.ReplacesHostFiles)
             return topology.With(templates);
         var hosts = MapValue.Derived(topology.Hosts.Select(host => (host.BundlePath, (Value)ListVariables(host))));
         return topology.With(templates.WithHosts(hosts));
@@ -29,7 +29,8 @@ public static class TemplateRendering
         var found = new FindingBag();
         var templates = topology.Templates.ReportingTo(found);
         var bundle = BundleBuilder.Build(topology.With(templates));
-        for (var part = 0; part < bundle.Parts; part++)
+        var parts = templates.ReplacesHostFiles ? bundle.Parts : BundleBuilder.PartWithoutHost + 1;
+        for (var part = 0; part < parts; part++)
             bundle.Part(part);
         templates.ReportUnused();
         findings.Add(found);
@@ -38,7 +39,7 @@ public static class TemplateRendering
 
     /// <summary>The templates for a host's files.</summary>
     internal static TemplateSet TemplatesFor(this Topology topology, Host host) =>
-        topology.Templates.HasReplacements ? topology.Templates.ForHost(host.BundlePath) : topology.Templates;
+        topology.Templates.ReplacesHostFiles ? topology.Templates.ForHost(host.BundlePath) : topology.Templates;
 
     private static MapValue ListVariables(Host host) =>
         MapValue.Derived(

@@ -6,13 +6,16 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Core.Topologies;
 
 /// <summary>
-/// Lets clients share work if they differ only in their own values: names, addresses, and what their checks connect
-/// to. Shared work gets an agent without these values, so it can't give one host those of another.
+/// Lets clients share work if they differ only in what no unit and no firewall depends on: names, addresses, look-ups,
+/// and plain services. Shared work gets an agent without these values, so it can't give one host those of another.
 /// </summary>
 public sealed class AlikeAgents
 {
     /// <summary>The name of the agent that stands for all that are alike. No inventory can contain it.</summary>
     public static readonly string AnyName = ForbiddenCharacters.Mark.ToString();
+
+    /// <summary>The address of that agent, unless its configuration needs a valid one.</summary>
+    public const string NoAddress = "?";
 
     /// <summary>The keys of <see cref="Agent.Config"/> that can differ, unless they are secrets.</summary>
     public static readonly ImmutableArray<string> OwnKeys =
@@ -27,8 +30,10 @@ public sealed class AlikeAgents
         "serf_wan",
     ];
 
-    /// <summary>Agents that are alike have similar names, so a client is compared only with this many groups.</summary>
+    /// <summary>The hash lacks some properties, so a client is compared with at most this many groups.</summary>
     private const int RecentGroups = 8;
+
+    private static readonly ImmutableArray<string> ListenKeys = ["addresses", "client_addr"];
 
     private static readonly Func<MapValue> NoVars = () => MapValue.Empty;
 
@@ -36,20 +41,33 @@ public sealed class AlikeAgents
 
     internal AlikeAgents(Topology topology)
     {
-        var recent = new List<AlikeGroup>();
-        foreach (var agent in topology.Agents.Where(a => CanShare(a, topology)))
+        var byHash = new Dictionary<int, List<AlikeGroup>>();
+        // The firewall of an agent that Prometheus asks depends on its name.
+        var asked = topology.Datacenters.SelectMany(d => topology.Monitoring?.FindLocalAgents(d) ?? []);
+        var candidates = topology.Agents.Except<Agent>(asked, ReferenceEqualityComparer.Instance);
+        AlikeGroup? last = null;
+        foreach (var agent in candidates.Where(a => CanShare(a, topology)))
         {
             var common = WithoutOwnValues(agent);
-            if (recent.FindLast(g => AreEqual(g.Common, common)) is { } group)
-            {
-                _groups.TryAdd(group.First, group);
-                _groups[agent] = group;
+            if (last is null || !AreEqual(last.Common, common))
+                last = FindOrAdd(agent, common);
+            if (ReferenceEquals(last.First, agent))
                 continue;
-            }
+            _groups.TryAdd(last.First, last);
+            _groups[agent] = last;
+        }
 
-            recent.Add(new AlikeGroup(agent, common));
-            if (recent.Count > RecentGroups)
+        AlikeGroup FindOrAdd(Agent agent, Agent common)
+        {
+            var services = common.Services.Aggregate(0, (hash, one) => HashCode.Combine(hash, Hash(one.Definition)));
+            var key = HashCode.Combine(Hash(common.Config), Hash(common.Settings), services);
+            var recent = byHash.GetOrAdd(key, _ => []);
+            if (recent.FindLast(group => AreEqual(group.Common, common)) is { } found)
+                return found;
+            if (recent.Count == RecentGroups)
                 recent.RemoveAt(0);
+            recent.Add(new AlikeGroup(agent, common));
+            return recent[^1];
         }
     }
 
@@ -83,11 +101,45 @@ public sealed class AlikeAgents
         && topology.MachineOf(agent).Hosts.Length == 1
         && !OwnKeys.Any(key => agent.Config[key] is { HoldsSecret: true });
 
-    private static Agent WithoutOwnValues(Agent agent) =>
+    private static Agent WithoutOwnValues(Agent agent)
+    {
+        var config = agent.Config.Without(OwnKeys.AsSpan());
+        var address = NoAddress;
+        // Units call the API, so they can be shared only if it also listens on another address than the host's own.
+        if (ListenKeys.Any(key => NamesAddress(config[key])) && !NamesAddress(HttpApi.FromAgent(agent)?.Address))
+        {
+            // These are reserved for documentation, by RFC 3849 and RFC 5737.
+            address = agent.Address.Contains(':', StringComparison.Ordinal) ? "2001:db8::" : "192.0.2.0";
+            config = config.Select(entry => ListenKeys.Contains(entry.Key) ? Replace(entry.Value) : entry.Value);
+        }
+
+        return WithoutOwnValues(agent, config, address);
+
+        bool NamesAddress(object? value) =>
+            value switch
+            {
+                string text => text.Contains(agent.Address, StringComparison.Ordinal),
+                ScalarValue list => list.Text.Split(' ').Contains(agent.Address),
+                MapValue map => map.Entries.Any(entry => NamesAddress(entry.Value)),
+                _ => false,
+            };
+
+        Value Replace(Value value) =>
+            value switch
+            {
+                ScalarValue list when NamesAddress(list) => ScalarValue.From(
+                    string.Join(' ', list.Text.Split(' ').Select(word => word == agent.Address ? address : word))
+                ),
+                MapValue map => map.Select(entry => Replace(entry.Value)),
+                _ => value,
+            };
+    }
+
+    private static Agent WithoutOwnValues(Agent agent, MapValue config, string address) =>
         agent with
         {
             Name = AnyName,
-            Address = "?",
+            Address = address,
             WanAddress = null,
             Network = null,
             AnsibleName = null,
@@ -102,9 +154,30 @@ public sealed class AlikeAgents
             CustomFiles = [],
             DeclaredConfig = MapValue.Empty,
             DeclaredServices = MapValue.Empty,
-            Config = agent.Config.Without(OwnKeys.AsSpan()),
-            Settings = agent.Settings.Without("ansible_name", "ssh"),
-            Services = ImmutableArray.CreateRange(agent.Services, WithoutOwnValues),
+            Config = config,
+            Settings = agent.Settings.Without("ansible_name", "ssh", "uses"),
+            Services = [.. agent.Services.Where(service => !IsPlain(service)).Select(WithoutOwnValues)],
+        };
+
+    /// <summary>Whether a service affects only its own file, the agent's token, and the gate of a deployment.</summary>
+    private static bool IsPlain(Service service) =>
+        service is { IsManaged: true, Definition.HoldsSecret: false }
+        && service.Definition.Entries.All(entry =>
+            entry.Key is "address" or "id" or "meta" or "name" or "port" or "tags" or "weights"
+            || (entry.Key is "check" or "checks" && !RunsCommand(entry.Value))
+        );
+
+    private static bool RunsCommand(Value checks) =>
+        checks is ListValue list ? list.Items.Any(RunsCommand) : checks is not MapValue check || check["args"] is { };
+
+    /// <summary>Values that <see cref="ValueComparison"/> calls equal have the same hash.</summary>
+    private static int Hash(Value value) =>
+        value switch
+        {
+            ScalarValue scalar => scalar.Text.GetHashCode(StringComparison.Ordinal),
+            ListValue list => list.Items.Aggregate(0, (hash, item) => HashCode.Combine(hash, Hash(item))),
+            MapValue map => map.Entries.Aggregate(0, (hash, entry) => hash + HashCode.Combine(Hash(entry.Value))),
+            _ => 0,
         };
 
     private static Service WithoutOwnValues(Service service)
@@ -136,7 +209,7 @@ public sealed class AlikeAgents
         && ValueComparison.AreEqual(a.Settings, b.Settings)
         && a.Services.SequenceEqual(b.Services, AreEqual);
 
-    private static bool AreEqual(Service a, Service b) =>
+    public static bool AreEqual(Service a, Service b) =>
         a.Id == b.Id && a.IsManaged == b.IsManaged && ValueComparison.AreEqual(a.Definition, b.Definition);
 }
 

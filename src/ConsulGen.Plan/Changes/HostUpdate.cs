@@ -58,8 +58,7 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
     private readonly List<KeyChange> _templates = TopologyDifference.CompareTemplates(before, after);
 
     /// <summary>If the same keys change for similar agents, the same files change.</summary>
-    private readonly ConcurrentDictionary<(AlikeGroup, AlikeGroup, string Keys), ImmutableArray<ChangedFile>> _ofAlike =
-        [];
+    private readonly ConcurrentDictionary<AlikeChange, ImmutableArray<ChangedFile>> _ofAlike = [];
 
     /// <summary>Compares two versions of one host.</summary>
     /// <param name="settings">The changes of the host's own settings.</param>
@@ -161,14 +160,28 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
         if (!withFiles || (!next.IsManaged && keys.IsEmpty))
             return [];
         // A user's template can treat similar agents differently, and an address can decide whether an agent restarts.
-        var hasOwnTemplates = before.Templates.HasReplacements || after.Templates.HasReplacements;
+        var hasOwnTemplates = before.Templates.ReplacesHostFiles || after.Templates.ReplacesHostFiles;
         if (hasOwnTemplates || keys.Any(key => AlikeAgents.OwnKeys.Contains(key.Path)))
             return Compare();
         if (before.Alike.GroupOf(old) is not { } oldGroup || after.Alike.GroupOf(next) is not { } newGroup)
             return Compare();
-        var paths = string.Join('\n', keys.Select(key => key.Path));
-        return _ofAlike.GetOrAdd((oldGroup, newGroup, paths), _ => Compare());
+        var (oldAgent, newAgent) = ((Agent)old, (Agent)next);
+        // The members of a group can have different services, whose files matter as soon as anything changes.
+        var isUnchanged = keys.IsEmpty && oldAgent.Services.SequenceEqual(newAgent.Services, AlikeAgents.AreEqual);
+        var change = new AlikeChange(oldGroup, newGroup, string.Join('\n', keys.Select(key => key.Path)));
+        if (!isUnchanged)
+            change = change with { OldServices = oldAgent.DeclaredServices, NewServices = newAgent.DeclaredServices };
+        return _ofAlike.GetOrAdd(change, _ => Compare());
 
         ImmutableArray<ChangedFile> Compare() => HostEffects.CompareFiles(old, _renamed, next, after);
     }
+
+    /// <summary>Services are compared by reference, because the hosts of an inventory's group share theirs.</summary>
+    private readonly record struct AlikeChange(
+        AlikeGroup Old,
+        AlikeGroup New,
+        string Keys,
+        MapValue? OldServices = null,
+        MapValue? NewServices = null
+    );
 }

@@ -33,6 +33,11 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
 {
     private readonly Dictionary<Topology, List<Phase>> _phases = [];
 
+    // Many users get the same answer, so these are kept by the references of its lists.
+    private readonly Dictionary<LookupResult, List<ServiceInstance>> _answers = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<(object Old, object New), List<ServiceInstance>> _staying = [];
+    private readonly Dictionary<(object Old, object New, Period), List<Agent>> _outages = [];
+
     /// <summary>Lists what each look-up needs, and when. It skips scrape jobs, which lose only a sample.</summary>
     public IEnumerable<Dependency> ListDependencies() =>
         from lookup in change.Pairs.Lookups
@@ -45,7 +50,7 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
     /// <summary>Finds a time without an answer, other than during a restart. Null if there is none.</summary>
     public Interruption? FindInterruption(Dependency dependency)
     {
-        if (ListStaying(dependency).Any())
+        if (ListStaying(dependency).Count > 0)
             return null;
         var lastOld = dependency.Old.Select(timeline.FindLastMoment).DefaultIfEmpty(Moment.DistantPast.Previous).Max();
         var firstNew = dependency.New.Select(FindFirstMoment).DefaultIfEmpty(Moment.DistantFuture.Next).Min();
@@ -59,12 +64,15 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
     }
 
     /// <summary>The hosts whose restart leaves no instance that answers. Empty if there always is one.</summary>
-    public List<Agent> FindRestartsThatCauseOutage(Dependency dependency)
+    public List<Agent> FindRestartsThatCauseOutage(Dependency dependency) =>
+        _outages.GetOrAdd((dependency.Old, dependency.New, dependency.Period), _ => FindRestarts(dependency));
+
+    private List<Agent> FindRestarts(Dependency dependency)
     {
         if (dependency.New is [{ IsElected: true } leader])
             return [.. ListAll(leader).Select(member => member.Agent).Where(timeline.Restarts)];
 
-        var staying = ListStaying(dependency).ToList();
+        var staying = ListStaying(dependency);
         var hosts = staying.ConvertAll(instance => instance.Agent);
         if (!timeline.RestartTogether(hosts))
             return [];
@@ -85,8 +93,10 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
     }
 
     /// <summary>The instances of an answer, and those to which it can fail over.</summary>
-    private static List<ServiceInstance> ListInstances(LookupResult answer) =>
-        [.. answer.Failovers.Prepend(answer).Where(one => one.Outcome == Outcome.Found).SelectMany(a => a.Instances)];
+    private List<ServiceInstance> ListInstances(LookupResult answer) =>
+        _answers.GetOrAdd(answer, _ =>
+            [.. answer.Failovers.Prepend(answer).Where(a => a.Outcome == Outcome.Found).SelectMany(a => a.Instances)]
+        );
 
     private IEnumerable<ServiceInstance> ListAll(ServiceInstance next) =>
         change.Result.Effects.Catalog.Find(next.Agent.Datacenter, next.Name);
@@ -188,7 +198,10 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
     }
 
     /// <summary>The new instances that take over from an old one on their host, without a pause.</summary>
-    private IEnumerable<ServiceInstance> ListStaying(Dependency dependency)
+    private List<ServiceInstance> ListStaying(Dependency dependency) =>
+        _staying.GetOrAdd((dependency.Old, dependency.New), _ => [.. FindStaying(dependency)]);
+
+    private IEnumerable<ServiceInstance> FindStaying(Dependency dependency)
     {
         var oldOnes = dependency.Old.ToLookup(IdentifyHost);
         return dependency.New.Where(next => oldOnes[IdentifyHost(next)].Any(old => TakesOver(next, old)));

@@ -20,12 +20,15 @@ public class AlikeAgentsTests
     [InlineData(true, "agent: { node_name: 'x-${node_name}', node_meta: { rack: 'r${index}' } }")]
     [InlineData(true, "services: { web: { tags: ['${node_name}'], token: { secret: agent_token } } }")]
     [InlineData(true, "services: { web: { connect: { sidecar_service: {} } } }")]
+    [InlineData(true, "services: { web: { name: '${node_name}' } }")]
+    [InlineData(true, "agent: { client_addr: '127.0.0.1 ${address}' }")]
+    [InlineData(true, "agent: { addresses: { https: '${address} 127.0.0.1', dns: '${address}' } }")]
+    [InlineData(true, "uses: { services: ['${node_name}'] }")]
     [InlineData(false, "agent: { data_dir: '/opt/${node_name}' }")]
-    [InlineData(false, "agent: { client_addr: '127.0.0.1 ${address}' }")]
+    [InlineData(false, "agent: { client_addr: '${address}' }")]
     [InlineData(false, "systemd: { Service: { Environment: 'NODE=${node_name}' } }")]
     [InlineData(false, "tls: { cert: '/etc/ssl/${node_name}.pem' }")]
     [InlineData(false, "firewall: { allow: { http: '${address}' } }")]
-    [InlineData(false, "services: { web: { name: '${node_name}' } }")]
     [InlineData(false, "services: { web: { checks: [{ args: ['/home/${node_name}/x'], interval: 9s }] } }")]
     public void clients_get_the_same_files_with_and_without_sharing(bool share, string setting)
     {
@@ -47,7 +50,7 @@ public class AlikeAgentsTests
                       {{setting}}
                       hosts:
                         "web[1:3]": { address: "10.0.1.[1:3]" }
-                        web4: { address: "fd00::4", wan_address: 192.0.2.4 }
+                        "web[4:5]": { address: "fd00::[4:5]", wan_address: "192.0.2.[4:5]" }
                 """
             )
             .Topology!;
@@ -57,6 +60,47 @@ public class AlikeAgentsTests
             Assert.Equal(share, topology.Alike.GroupOf(client) is not null);
             Assert.Equal(Show(client with { }, topology), Show(client, topology));
         });
+    }
+
+    [Fact]
+    public void hosts_with_their_own_services_and_metadata_share_work()
+    {
+        var hosts =
+            from i in Enumerable.Range(1, 40)
+            select $$"""
+                        h{{i}}:
+                          address: 10.0.1.{{i}}
+                          zone: z{{i % 3}}
+                          agent: { node_meta: { asset: a{{i}} }, discovery_max_stale: {{i % 10}}s }
+                          uses: { services: [app{{i}}] }
+                          services:
+                            app{{i}}: { port: {{9000 + i}}, checks: [{ tcp: "${address}:1", interval: {{i}}s }] }
+                """;
+        var topology = Inputs
+            .Compile(
+                $$"""
+                consul: { version: 1.21.4 }
+                agent: { addresses: { https: "127.0.0.1 ${address}" } }
+                gossip: true
+                tls: { https: true }
+                acl: true
+                firewall: nftables
+                prometheus: { address: 10.0.1.40, scrape_agents: true, jobs: { app: { service: app1 } } }
+                datacenters:
+                  dc1:
+                    networks: [10.0.0.0/16]
+                    servers: { hosts: { s1: { address: 10.0.0.1 } } }
+                    clients:
+                      hosts:
+                {{string.Join('\n', hosts)}}
+                """
+            )
+            .Topology!;
+        var clients = topology.Datacenters[0].Clients;
+
+        Assert.Equal("h40", Assert.Single(clients, client => topology.Alike.GroupOf(client) is null).Name);
+        Assert.Equal(10, clients.Select(topology.Alike.GroupOf).OfType<AlikeGroup>().Distinct().Count());
+        Assert.All(clients, client => Assert.Equal(Show(client with { }, topology), Show(client, topology)));
     }
 
     [Fact]

@@ -54,7 +54,7 @@ public static class HostEffects
     /// <summary>The lines of the agent's systemd unit that affect the running agent.</summary>
     public static ListValue ListDirectives(Agent agent, Topology topology)
     {
-        var canShare = !topology.Templates.HasReplacements;
+        var canShare = !topology.Templates.ReplacesHostFiles;
         return canShare ? topology.Alike.Share(agent, Read).Lines : Read(agent).Lines;
 
         Directives Read(Agent target)

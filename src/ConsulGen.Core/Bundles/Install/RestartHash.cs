@@ -14,7 +14,10 @@ internal static class RestartHash
     public static string Compute(Agent agent, Topology topology)
     {
         var own = MapValue.Sorted(AlikeAgents.OwnKeys.Select(agent.Config.Find).OfType<Entry>());
-        return new Content(topology.Alike.Share(agent, HashCommonPart).Hash + Describe(agent, own)).Hash;
+        // The hash must cover the agent's real address, and not the one that stands for its group.
+        var canShare = topology.Alike.GroupOf(agent)?.Common.Address == AlikeAgents.NoAddress;
+        var common = canShare ? topology.Alike.Share(agent, HashCommonPart) : HashCommonPart(agent);
+        return new Content(common.Hash + Describe(agent, own)).Hash;
     }
 
     /// <summary>

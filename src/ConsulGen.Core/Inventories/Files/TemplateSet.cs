@@ -18,6 +18,8 @@ public sealed class TemplateSet
     /// <summary>Enough for the file of one host.</summary>
     private const int MinSteps = 10_000;
 
+    private static readonly string[] WithoutHost = ["README.md", "alerts.md", "alerts.yml"];
+
     private static readonly ConcurrentDictionary<string, Template> Parsed = [];
 
     private readonly Dictionary<string, Replacement> _replacements;
@@ -42,8 +44,10 @@ public sealed class TemplateSet
     /// <summary>The entries of <c>templates</c> that leave out an optional file.</summary>
     public ImmutableArray<Entry> LeftOut { get; private init; } = [];
 
-    /// <summary>Whether the team has a template of its own, which can make any two hosts differ.</summary>
     public bool HasReplacements => _replacements.Count > 0;
+
+    /// <summary>Whether the team has its own template for a file of hosts, which can make any two differ.</summary>
+    public bool ReplacesHostFiles => _replacements.Count > WithoutHost.Count(IsReplaced);
 
     /// <summary>The names of the built-in templates, in ordinal order.</summary>
     public static IEnumerable<string> Names => Resources.List(ResourcePrefix);

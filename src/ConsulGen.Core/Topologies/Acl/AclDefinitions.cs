@@ -22,11 +22,17 @@ public sealed record AclDefinitions
         (GlobalReadOnly, "read"),
     ];
 
+    private readonly ILookup<string, AclGrant>? _roles;
+
     public static AclDefinitions None { get; } = new();
 
     public ImmutableArray<AclPolicy> Policies { get; init; } = [];
 
-    public ImmutableArray<AclGrant> Roles { get; init; } = [];
+    public ImmutableArray<AclGrant> Roles
+    {
+        get;
+        init => (field, _roles) = (value, value.ToLookup(role => role.Name));
+    } = [];
 
     public ImmutableArray<AclGrant> ApiTokens { get; init; } = [];
 
@@ -39,7 +45,12 @@ public sealed record AclDefinitions
 
     /// <summary>The names of the policies of a grant and of its roles.</summary>
     public IEnumerable<ScalarValue> PoliciesOf(AclGrant grant) =>
-        grant.Policies.Concat(Roles.Where(r => grant.Roles.Any(n => n.Text == r.Name)).SelectMany(r => r.Policies));
+        grant.Policies.Concat(
+            from name in grant.Roles.Select(role => role.Text).Distinct().Order(StringComparer.Ordinal)
+            from role in _roles?[name] ?? []
+            from policy in role.Policies
+            select policy
+        );
 
     /// <summary>Everything that names policies or roles, without duplicates from hosts that share an app.</summary>
     public IEnumerable<AclGrant> GrantsIn(Topology topology) =>

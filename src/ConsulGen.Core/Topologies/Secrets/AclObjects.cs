@@ -58,8 +58,8 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
         var linked = FindLinkedServices(topology);
         foreach (var agent in domain.Agents.Where(includes))
         {
-            foreach (var rights in topology.Alike.Share(agent, FindTokens))
-                AddToken(agent, rights);
+            foreach (var needed in AgentToken.FromAgent(agent, management).Where(token => token.Secret is not null))
+                AddToken(agent, FindRights(needed, agent));
             foreach (var app in agent.Apps)
                 AddApp(agent, app);
             if (agent is { IsServer: true, Pool: not null })
@@ -104,12 +104,6 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
         {
             var name = $"{pool.Datacenter}.{pool.Name}.management";
             tokens[name] = new(name) { Users = [(pool, Pool.ManagementSecret)], Policies = ["global-management"] };
-        }
-
-        List<TokenRights> FindTokens(Agent agent)
-        {
-            var needed = AgentToken.FromAgent(agent, management).Where(token => token.Secret is not null);
-            return [.. needed.Select(token => FindRights(token, agent))];
         }
 
         TokenRights FindRights(AgentToken needed, Agent agent)
