@@ -41,6 +41,9 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
     public Compilation? Compile(string path) =>
         _compiled.GetOrAdd(Path.GetFullPath(path), _ => Compile(path, new() { Profile = profile })?.AsOldVersion());
 
+    /// <summary>Takes this as the result of <see cref="Compile(string)"/>, because it read the same texts.</summary>
+    public void Reuse(string path, Compilation compilation) => _compiled.TryAdd(Path.GetFullPath(path), compilation);
+
     /// <summary>The files of the inventory at a path. Null if the commit has none there.</summary>
     public InventoryFiles? ReadInventory(string path)
     {

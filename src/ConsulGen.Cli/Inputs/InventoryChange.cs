@@ -65,9 +65,9 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
             yield break;
         }
 
-        var compilingOld = Task.Run(() => git.Compile(path));
-        var inventories = loader.Load(path);
-        var former = compilingOld.GetAwaiter().GetResult();
+        var oldVersion = new OldVersion(git, path);
+        var inventories = loader.Load(path, oldVersion.Watch);
+        var former = oldVersion.Finish(inventories.Find(found => found.Path == path)?.Inventory);
         // If an inventory has become a base, report its cluster as deleted. FollowRename then looks for the inventory
         // that continues that cluster.
         var isBase = File.Exists(path) && !inventories.Exists(found => found.Path == path);

@@ -29,13 +29,15 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
 
     /// <exception cref="InputException">An inventory can't be read.</exception>
     public List<LoadedInventory> LoadAll() =>
-        [.. paths.SelectMany(Load).DistinctBy(loaded => LinkPolicy.NameOf(loaded.Path))];
+        [.. paths.SelectMany(path => Load(path)).DistinctBy(loaded => LinkPolicy.NameOf(loaded.Path))];
 
     /// <summary>Returns the inventory, or those that extend it if it is an incomplete base.</summary>
+    /// <param name="watch">Gets the inventory's files before they are compiled, and can wrap their reader.</param>
     /// <exception cref="InputException">It can't be read.</exception>
-    public List<LoadedInventory> Load(string path)
+    public List<LoadedInventory> Load(string path, Func<InventoryFiles, InventoryFiles>? watch = null)
     {
-        var own = Compile(path, InventoryInput.Read(path, context));
+        var input = InventoryInput.Read(path, context);
+        var own = Compile(path, watch is null || _compiled.ContainsKey(path) ? input : watch(input));
         if (!own.Inventory.IsIncomplete || !File.Exists(path))
             return [own];
         var children = ListCandidates(path).SelectMany(candidate => CompileIfExtending(candidate, path)).ToList();

@@ -33,7 +33,8 @@ read_record() {
 convert_identity() {
     local identity=$1 variable=$2 address advertised
     if [[ $identity =~ ^(server\ .+)\ ([^\ ]+)\ ([0-9]+)(\ ([0-9.]+|\[.+\]):([0-9]+))?$ ]]; then
-        address=${BASH_REMATCH[2]} advertised=${BASH_REMATCH[5]//[][]/}
+        address=${BASH_REMATCH[2]} advertised=${BASH_REMATCH[5]#"["}
+        advertised=${advertised%"]"}
         if [[ $advertised != "$address" ]]; then address+="=${advertised:-?}"; fi
         identity="${BASH_REMATCH[1]} ${BASH_REMATCH[3]} ${BASH_REMATCH[6]:-?} $address"
     fi

@@ -37,6 +37,9 @@ internal sealed class HostReader(FindingBag findings)
     /// <summary>How often each name was used.</summary>
     private readonly Dictionary<(string Datacenter, string Name), int> _names = [];
 
+    /// <summary>Indexes of the hosts that were read.</summary>
+    private readonly Dictionary<(string Datacenter, string? NodeName), int> _firstWithNodeName = [];
+
     /// <summary>Notes that many hosts can share. The names of the hosts follow the message.</summary>
     private readonly List<(string Rule, string Message, string Help, string Host)> _hostNotes = [];
 
@@ -64,8 +67,10 @@ internal sealed class HostReader(FindingBag findings)
             // Files from a bundle already have the order of services that a new bundle has.
             if (agents[i].Host is null)
                 config = ServiceDefinitions.PinSidecarPorts(config);
-            if (Read(agents[i], config, hosts) is { } host)
-                hosts.Add(host);
+            if (Read(agents[i], config, hosts) is not { } host)
+                continue;
+            _firstWithNodeName.TryAdd((host.Datacenter, host.Agent.Text("node_name")), hosts.Count);
+            hosts.Add(host);
         }
 
         findings.Add(Unresolved);
@@ -183,7 +188,7 @@ internal sealed class HostReader(FindingBag findings)
         var isServer = config.Flag("server") is true;
         var datacenter = DatacenterOf(config);
         var at = agent.Facts.IsEmpty && config.Text("node_name") is { Length: > 0 } own
-            ? known.FindIndex(h => h.Agent.Text("node_name") == own && h.Datacenter == datacenter)
+            ? _firstWithNodeName.GetValueOrDefault((datacenter, own), -1)
             : -1;
         if (at >= 0 && ValueComparison.AreEqual(known[at].Agent, config.Without("services")))
         {

@@ -43,7 +43,7 @@ public sealed class PreCommitTests
     private static void AddHook(ScratchDirectory scratch, string arguments)
     {
         var hooks = File.ReadAllText(Repository.PathOf(".pre-commit-hooks.yaml"))
-            .Replace("entry: packaging/ci/consulgen", $"entry: env {Tool.Command}", StringComparison.Ordinal)
+            .Replace("entry: packaging/ci/hook", $"entry: env {Tool.Command}", StringComparison.Ordinal)
             .Replace("language: script", $"language: system\n  {arguments}", StringComparison.Ordinal);
         var indented = string.Concat(hooks.Split('\n').Select(line => $"      {line}\n"));
         scratch.Write("team/.pre-commit-config.yaml", "repos:\n  - repo: local\n    hooks:\n" + indented);

@@ -53,6 +53,22 @@ public sealed class ReleasedProgramTests
         Assert.Empty(Directory.GetFiles(scratch["clone/artifacts"], "*", SearchOption.AllDirectories));
     }
 
+    [ConditionalTheory("bash", "curl", "tar")]
+    [InlineData("9.8.7", "installed")]
+    [InlineData("9.8.70", "released")]
+    public void the_hook_takes_an_installed_program_only_with_its_own_version(string version, string expected)
+    {
+        using var scratch = new ScratchDirectory();
+        Assert.Equal("", Bash(scratch, Release).Error);
+        scratch.Write("clone/Directory.Build.props", "<Project>\n  <Version>9.8.7</Version>\n</Project>\n");
+        scratch.Write(
+            "bin/consulgen",
+            $"#!/bin/sh\n[ $1 = --version ] && echo 'consulgen {version} (native AOT)' || echo installed: $1\n"
+        );
+        var ran = Bash(scratch, "chmod +x bin/consulgen; PATH=$PWD/bin:$PATH clone/packaging/ci/hook check");
+        Assert.Equal(($"{expected}: check\n", 0), (ran.Out, ran.ExitCode));
+    }
+
     private static ProgramResult Bash(ScratchDirectory scratch, string script) =>
         Run.Program("env", [$"REPOSITORY={Repository.Root}", "bash", "-euc", script], directory: scratch.Path);
 }

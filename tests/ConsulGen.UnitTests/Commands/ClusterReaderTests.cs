@@ -128,6 +128,25 @@ public sealed class ClusterReaderTests : IDisposable
         AssertError(message, consul.Audit());
     }
 
+    [Theory]
+    [InlineData(429)]
+    [InlineData(503)]
+    public void a_request_that_is_put_off_is_repeated(int status)
+    {
+        using var consul = new RecordedConsul();
+        var expected = consul.Audit();
+        var requests = 0;
+        consul.Faults["agent/self"] = stream =>
+            Interlocked.Increment(ref requests) == 1
+                ? StandInServer.Send(stream, status, "later")
+                : StandInServer.Send(stream, 200, consul["agent/self"].ToJsonString());
+
+        var repeated = consul.Audit();
+
+        Assert.InRange(requests, 2, int.MaxValue);
+        Assert.Equal((expected.ExitCode, expected.Out), (repeated.ExitCode, repeated.Out));
+    }
+
     [Fact]
     public void an_endless_answer_is_one_error()
     {

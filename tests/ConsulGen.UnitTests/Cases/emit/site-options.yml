@@ -33,6 +33,7 @@ datacenters:
         listen: 8443
         ssl_certificate: /etc/ssl/certs/consul.pem
         ssl_certificate_key: /etc/ssl/private/consul.key
+        ssl_protocols: [TLSv1.3]
         auth_basic_user_file: /etc/nginx/consul.htpasswd
         allow: [10.9.0.0/16, "fd09::/64"]
         deny_paths: [/v1/agent/, /v1/snapshot]
