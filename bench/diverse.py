@@ -5,6 +5,8 @@ mesh     The same, and the first service of each host has a sidecar with an upst
 ansible  The hosts and their tables of services come from Ansible, through `vars` and `loop`.
 """
 
+from __future__ import annotations
+
 import json
 import random
 from dataclasses import dataclass
