@@ -201,10 +201,11 @@ public sealed class AlikeAgents
         };
 
     /// <summary>
-    /// Compares three properties by content, and all others through the record, so that none is forgotten.
+    /// Compares some properties by content, and all others through the record, so that none is forgotten.
     /// </summary>
     private static bool AreEqual(Agent a, Agent b) =>
-        a == (b with { Config = a.Config, Settings = a.Settings, Services = a.Services })
+        a == (b with { Config = a.Config, Settings = a.Settings, Services = a.Services, Ports = a.Ports })
+        && a.Ports.HasSameNumbers(b.Ports)
         && ValueComparison.AreEqual(a.Config, b.Config)
         && ValueComparison.AreEqual(a.Settings, b.Settings)
         && a.Services.SequenceEqual(b.Services, AreEqual);

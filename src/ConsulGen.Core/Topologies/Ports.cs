@@ -51,6 +51,11 @@ public sealed class Ports
     /// <summary>The position of the port's setting. None for a default.</summary>
     public SourceSpan SpanOf(string name) => Find(name).Span;
 
+    /// <summary>Whether these are the same ports, wherever the inventory sets them.</summary>
+    internal bool HasSameNumbers(Ports other) =>
+        (_offset, AreMoved) == (other._offset, other.AreMoved)
+        && _ports.Select(known => known.Port).SequenceEqual(other._ports.Select(known => known.Port));
+
     /// <summary>Whether an open port has this number.</summary>
     public bool Has(int port)
     {

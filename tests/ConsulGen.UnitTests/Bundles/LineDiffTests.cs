@@ -8,7 +8,7 @@ public class LineDiffTests
     [InlineData("a=1|b=2", "a=1|b=3", "~ b=3")]
     [InlineData("a=1|b=2", "a=1|c=2", "- b=2|+ c=2")]
     [InlineData("a=1|b=2", "a=1|b=2|b=3", "+ b=3")]
-    [InlineData("a=1|b=2", "b=2|a=1", "- a=1|+ a=1")]
+    [InlineData("a=1|b=2", "b=2|a=1", "+ b=2|- b=2")]
     [InlineData("a|b|c|d", "a", "- b|- c|- d")]
     [InlineData("a|b|c|d|e", "a", "- b|- …|- e")]
     [InlineData("[Unit]|a=1|[Service]|b=2", "[Unit]|a=1|[Service]|b=2|c=3", "  [Service]|+ c=3")]

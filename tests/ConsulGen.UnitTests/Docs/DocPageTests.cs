@@ -93,11 +93,14 @@ public sealed partial class DocPageTests
         );
     }
 
+    private static string ReadmeInventory =>
+        Block().Matches(DocPage.Text("README.md")).First(b => b.Groups["kind"].Value == "yaml").Groups["text"].Value;
+
     [Fact]
     public void the_readme_has_the_diagram_of_its_inventory()
     {
         using var scratch = new ScratchDirectory();
-        scratch.Write("staging.yml", Block().Match(DocPage.Text("README.md")).Groups["text"].Value);
+        scratch.Write("staging.yml", ReadmeInventory);
         Assert.Equal(0, CurrentDirectory.Run(scratch.Path, "build", "staging.yml").ExitCode);
         var diagram = FindDiagram(File.ReadAllText(scratch["output/staging/README.md"]));
         var readme = DocPage.Text("README.md");
@@ -112,7 +115,7 @@ public sealed partial class DocPageTests
     public void the_readme_shows_the_start_of_a_comment()
     {
         using var scratch = new ScratchDirectory();
-        var inventory = Block().Match(DocPage.Text("README.md")).Groups["text"].Value;
+        var inventory = ReadmeInventory;
         scratch.Write("old/staging.yml", inventory);
         scratch.Write("staging.yml", inventory.Replace("{ web:", "{ www:", StringComparison.Ordinal));
         var plan = CurrentDirectory.Run(scratch.Path, "plan", "old/staging.yml", "staging.yml", "--format", "markdown");
@@ -124,7 +127,7 @@ public sealed partial class DocPageTests
     public void the_readme_shows_generated_lines_and_a_finding()
     {
         using var scratch = new ScratchDirectory();
-        var inventory = Block().Match(DocPage.Text("README.md")).Groups["text"].Value;
+        var inventory = ReadmeInventory;
         scratch.Write("staging.yml", inventory);
         Assert.Equal(0, CurrentDirectory.Run(scratch.Path, "build", "staging.yml").ExitCode);
         foreach (var file in (string[])["consul.d/consul.hcl", "systemd/system/consul.service"])

@@ -43,7 +43,7 @@ public sealed class ScrapeSettingTests
     [InlineData("remote_write: [{ name: a }]", "`url`")]
     [InlineData("scrape_agents: server", "`true`, `false` or `servers`")]
     [InlineData("scrape_agents: False", "nothing-to-scrape")]
-    [InlineData("jobs: { consul-backup: { tags: [a] } }", "already generates")]
+    [InlineData("scrape_agents: true, jobs: { consul: { tags: [a] } }", "already generates")]
     [InlineData("jobs: { a: { tags: [a], meta_labels: [consul_cluster] } }", "not one of consul_cluster")]
     [InlineData("jobs: { a: { tags: [a], relabel_configs: [{ target_label: consul_cluster }] } }", "label-reserved")]
     public void reports_a_wrong_key_of_prometheus_without_its_secret(string setting, string expected) =>

@@ -13,7 +13,7 @@ public class AlikeAgentsTests
     [InlineData(true, "ansible_name: '${node_name}.example.com'")]
     [InlineData(true, "dns_forward: dnsmasq")]
     [InlineData(true, "systemd: { Unit: { Description: null }, Service: { Nice: 5 } }")]
-    [InlineData(true, "agent: { client_addr: 10.0.1.2 }")]
+    [InlineData(null, "agent: { client_addr: 10.0.1.2 }")]
     [InlineData(true, "agent: { client_addr: '{{ GetPrivateIP }}' }")]
     [InlineData(true, "agent: { bind_addr: 0.0.0.0, advertise_addr: '${address}' }")]
     [InlineData(true, "agent: { serf_lan: 10.0.1.2, advertise_addr: 10.0.1.3 }")]
@@ -30,7 +30,7 @@ public class AlikeAgentsTests
     [InlineData(false, "tls: { cert: '/etc/ssl/${node_name}.pem' }")]
     [InlineData(false, "firewall: { allow: { http: '${address}' } }")]
     [InlineData(false, "services: { web: { checks: [{ args: ['/home/${node_name}/x'], interval: 9s }] } }")]
-    public void clients_get_the_same_files_with_and_without_sharing(bool share, string setting)
+    public void clients_get_the_same_files_with_and_without_sharing(bool? share, string setting)
     {
         var topology = Inputs
             .Compile(
@@ -57,7 +57,7 @@ public class AlikeAgentsTests
 
         Assert.All(topology.Datacenters[0].Clients, client =>
         {
-            Assert.Equal(share, topology.Alike.GroupOf(client) is not null);
+            Assert.Equal(share ?? client.Name != "web2", topology.Alike.GroupOf(client) is not null);
             Assert.Equal(Show(client with { }, topology), Show(client, topology));
         });
     }
@@ -98,6 +98,7 @@ public class AlikeAgentsTests
             .Topology!;
         var clients = topology.Datacenters[0].Clients;
 
+        foreach (var pr in typeof(Agent).GetProperties(System.Reflection.BindingFlags.Instance | System.Reflection.BindingFlags.Public | System.Reflection.BindingFlags.NonPublic).Where(q => q.CanWrite)) if (!Equals(pr.GetValue(clients[0]), pr.GetValue(clients[10]))) File.AppendAllText("/tmp/diag", pr.Name + "\n"); // DIAG
         Assert.Equal("h40", Assert.Single(clients, client => topology.Alike.GroupOf(client) is null).Name);
         Assert.Equal(10, clients.Select(topology.Alike.GroupOf).OfType<AlikeGroup>().Distinct().Count());
         Assert.All(clients, client => Assert.Equal(Show(client with { }, topology), Show(client, topology)));

@@ -384,7 +384,7 @@ public class ResolverTests
     [InlineData("consul: { version: 1.21.4, config_dir: /etc/systemd/system/consul.service/x }", "invalid-path")]
     [InlineData(
         "consul: { version: 1.21.4 }\nprometheus: { scrape_agents: true, jobs: { consul: { tags: [a] } } }",
-        "value-not-allowed"
+        "invalid-scrape-job"
     )]
     [InlineData("consul: { version: 1.21.4 }\nagent: { retry_join: [null] }", "wrong-type")]
     [InlineData(

@@ -35,7 +35,7 @@ public sealed class ScrapeSelectionTests
     [InlineData("services: shop", "wrong-type", "`[shop]`")]
     [InlineData("services: ['shop.*']", "value-not-allowed", "add a `keep` rule")]
     [InlineData("services: [shop], consul_labels: [nodes]", "value-not-allowed", "Did you mean `node`?")]
-    [InlineData("services: [nomad, shpo]", "misspelled-scrape-service", "Did you mean `shop`?")]
+    [InlineData("services: [vault, shpo]", "misspelled-scrape-service", "Did you mean `shop`?")]
     [InlineData("services: [Shop], tags: [metrics]", "misspelled-scrape-service", "Did you mean `shop`?")]
     [InlineData("services: [cart], tags: [blue]", "lookup-finds-nothing", "Correct the job's `tags`")]
     [InlineData(
@@ -52,7 +52,7 @@ public sealed class ScrapeSelectionTests
     }
 
     [Theory]
-    [InlineData("services: [nomad, nomad-client], tags: [http]")]
+    [InlineData("services: [nomad-client, vault], tags: [http]")]
     [InlineData("services: [shop, shop2]")]
     [InlineData("services: [Shop]")]
     [InlineData("services: [], relabel_configs: [{ source_labels: [service], regex: .*redis.*, action: keep }]")]

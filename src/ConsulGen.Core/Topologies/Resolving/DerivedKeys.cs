@@ -53,13 +53,13 @@ internal sealed class DerivedKeys(
 
     /// <summary>The agent's settings merged into the derived ones.</summary>
     /// <param name="hasResolver">Whether the host's resolver forwards queries to the agent.</param>
-    /// <param name="isBehindSite">Whether a site forwards requests to the agent.</param>
+    /// <param name="hasBusyCaller">Whether one address, a site's or Prometheus', opens many connections.</param>
     public MapValue AddDerivedKeys(
         MapValue declared,
         Member member,
         MapValue? ports,
         bool hasResolver,
-        bool isBehindSite
+        bool hasBusyCaller
     )
     {
         var local = _byDatacenter.TryGetValue(member.Datacenter, out var known) ? known : [];
@@ -87,8 +87,8 @@ internal sealed class DerivedKeys(
         Add("datacenter", Name(member.Datacenter));
         if (hasResolver)
             Add("dns_config", EnableTruncate);
-        if (isBehindSite && Knows("limits.http_max_conns_per_client"))
-            Add("limits", SiteConnections);
+        if (hasBusyCaller && Knows("limits.http_max_conns_per_client"))
+            Add("limits", ManyConnections);
         if (DefinitionKeys.IsSet(declared, "log_file") && Knows("log_rotate_max_files"))
             Add("log_rotate_max_files", KeptLogFiles);
         if (member.NodeId is not null)
@@ -130,8 +130,8 @@ internal sealed class DerivedKeys(
     /// </summary>
     private static readonly MapValue EnableTruncate = MapValue.Derived(("enable_truncate", true));
 
-    /// <summary>All users of a site have the address of nginx. Consul's default for one address is 200.</summary>
-    private static readonly MapValue SiteConnections = MapValue.Derived(("http_max_conns_per_client", 1000));
+    /// <summary>Consul's default for one address is 200.</summary>
+    private static readonly MapValue ManyConnections = MapValue.Derived(("http_max_conns_per_client", 1000));
 
     /// <summary>Consul starts a new log file every day, and by default never deletes one.</summary>
     private static readonly ScalarValue KeptLogFiles = ScalarValue.From(30);

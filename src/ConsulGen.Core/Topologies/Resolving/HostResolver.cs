@@ -306,7 +306,8 @@ internal sealed class HostResolver
         var sources = draft.Sources;
         var resolver = HostSettingsReader.ReadDnsForward(draft.Level);
         var hasResolver = resolver is not null;
-        var config = Merge.Prune(derived.AddDerivedKeys(expanded, member, ports, hasResolver, IsBehindSite(draft)));
+        var hasBusyCaller = IsBehindSite(draft) || MayBeAskedForAllServices(draft);
+        var config = Merge.Prune(derived.AddDerivedKeys(expanded, member, ports, hasResolver, hasBusyCaller));
         var agent = new Agent(member.Name, member.Datacenter, draft.Address, draft.Host.Span)
         {
             AddressSpan = draft.Host.Address?.Span ?? draft.Host.Span,
@@ -350,6 +351,12 @@ internal sealed class HostResolver
             Backup = agent.Backup?.WithDefaultToken(agent),
         };
     }
+
+    /// <summary>A job for all services needs a connection for each. See <see cref="ServiceDiscovery"/>.</summary>
+    private bool MayBeAskedForAllServices(Draft draft) =>
+        _monitoring is not null
+        && _monitoring.Jobs.Any(job => job.Selector.SelectsAll)
+        && (draft.Host.Role == Role.Server || _monitoring.Addresses.Select(Address.Canonical).Contains(draft.Address));
 
     /// <summary>Whether the agent's own site, or that of a load balancer, can forward requests to it.</summary>
     private bool IsBehindSite(Draft draft) =>

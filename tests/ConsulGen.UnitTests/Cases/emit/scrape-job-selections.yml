@@ -7,7 +7,7 @@ prometheus:
   scrape_agents: servers
   jobs:
     all: { services: [], consul_labels: [], relabel_configs: [{ target_label: team, replacement: ops }] }
-    names: { services: [web, nomad], consul_labels: [node, meta] }
+    names: { services: [web, vault], consul_labels: [node, meta] }
     names-and-tag: { services: [nomad, nomad-client], tags: [http], consul_labels: [] }
     tags: { tags: [metrics, "a,b"], consul_labels: [service], meta_labels: [team] }
 datacenters:
