@@ -1,5 +1,3 @@
-using ConsulGen.Core.Text;
-
 namespace ConsulGen.Cli;
 
 /// <summary>

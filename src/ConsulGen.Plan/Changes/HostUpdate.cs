@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 

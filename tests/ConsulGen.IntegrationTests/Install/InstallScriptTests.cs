@@ -38,7 +38,8 @@ public sealed class InstallScriptTests : IDisposable
 
         // Only the record says that this file is ConsulGen's.
         var obsolete = _host.Root + "/etc/consul.d/service-old.hcl";
-        var addressFirst = samples[^1].Replace("8301 8300 10.0.0.1", "10.0.0.1 8301 10.0.0.1:8300");
+        var addressFirst = samples[^1]
+            .Replace("8301 8300 10.0.0.1", "10.0.0.1 8301 10.0.0.1:8300", StringComparison.Ordinal);
         foreach (var sample in samples.Append(addressFirst))
         {
             File.WriteAllText(path, sample);
@@ -65,7 +66,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(0, _host.Install().ExitCode);
         if (text is not null)
             _host.Write(path, text);
-        _host.Build(ImageHost.Inventory.Replace("port: 80", "port: 80, managed: false"));
+        _host.Build(ImageHost.Inventory.Replace("port: 80", "port: 80, managed: false", StringComparison.Ordinal));
 
         Assert.Equal(0, _host.Install().ExitCode);
         Assert.Equal(stays, File.Exists(_host.Root + path));

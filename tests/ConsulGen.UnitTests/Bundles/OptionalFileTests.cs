@@ -31,8 +31,8 @@ public sealed class OptionalFileTests
         Assert.NotEmpty(names);
         foreach (var name in names.Where(name => name != "README.md"))
         {
-            var reference = name.EndsWith(".conf") ? name : Path.GetFileName(name);
-            Assert.Empty(files.Where(file => file.Text.Contains(reference)).Select(file => $"{file.Path}: {name}"));
+            var reference = name.EndsWith(".conf", StringComparison.Ordinal) ? name : Path.GetFileName(name);
+            Assert.All(files, file => Assert.DoesNotContain(reference, file.Text, StringComparison.Ordinal));
         }
 
         var isHarmless = template is "README.md" or "nginx-sysctl.conf";

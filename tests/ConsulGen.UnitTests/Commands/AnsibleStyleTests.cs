@@ -30,13 +30,14 @@ public sealed class AnsibleStyleTests : IDisposable
     public void the_plan_sees_a_changed_variable_and_a_service_that_changes_hands()
     {
         var export = File.ReadAllText(Repository.PathOf("inventories/beacons/hosts.json"));
-        _scratch.Write("hosts.json", export.Replace("9003", "9004"));
-        var next = _scratch.Write("prod.yml", File.ReadAllText(Example).Replace("managed: false, ", ""));
+        _scratch.Write("hosts.json", export.Replace("9003", "9004", StringComparison.Ordinal));
+        var managed = File.ReadAllText(Example).Replace("managed: false, ", "", StringComparison.Ordinal);
+        var next = _scratch.Write("prod.yml", managed);
 
         var plan = Tool.Run("plan", Example, next).Out;
 
-        Assert.Contains("9003 -> 9004", plan);
-        Assert.Contains("exactly one tool installs", plan);
+        Assert.Contains("9003 -> 9004", plan, StringComparison.Ordinal);
+        Assert.Contains("exactly one tool installs", plan, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -67,7 +68,7 @@ public sealed class AnsibleStyleTests : IDisposable
     {
         var result = Tool.Run("explain", word);
         Assert.Equal(0, result.ExitCode);
-        Assert.Contains(expected, result.Out);
+        Assert.Contains(expected, result.Out, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -80,13 +81,14 @@ public sealed class AnsibleStyleTests : IDisposable
             $"services: {{ a: {{ port: 80, checks: [{{ http: '{url}', interval: 10s }}] }} }}\n"
                 + "datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }"
         );
-        Assert.Contains(help, findings.Single(finding => finding.Rule == "invalid-check-target").Help);
+        var invalid = findings.Single(finding => finding.Rule == "invalid-check-target");
+        Assert.Contains(help, invalid.Help, StringComparison.Ordinal);
     }
 
     [Fact]
     public void a_file_in_place_of_hosts_gets_a_hint() =>
         Assert.Contains(
             Inputs.Findings("datacenters: { dc1: { servers: { hosts: { from: hosts.ini } } } }"),
-            finding => finding.Help?.Contains("`hosts_from: {") is true
+            finding => finding.Help?.Contains("`hosts_from: {", StringComparison.Ordinal) is true
         );
 }

@@ -41,7 +41,7 @@ public sealed class HostVariablesTests
         const string vars = "env, nodes, text, p.az";
         var first = Compile(vars);
         var export = first.HostExports.Single().Text;
-        Assert.DoesNotContain("s3cr3t", export);
+        Assert.DoesNotContain("s3cr3t", export, StringComparison.Ordinal);
         foreach (var compilation in new[] { first, Compile(vars, export: export) })
             Assert.Equal(
                 """{"env":"prod","nodes":[{"id":"1.10","on":true,"port":81,"tags":[]}],"p":{"az":"a"},"""
@@ -65,7 +65,7 @@ public sealed class HostVariablesTests
     /// <summary>Otherwise, a group that starts to list it would silently get the inherited value.</summary>
     [Fact]
     public void the_export_has_a_listed_variable_for_all_groups() =>
-        Assert.Contains("ops", Compile("env").HostExports.Single().Text);
+        Assert.Contains("ops", Compile("env").HostExports.Single().Text, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("jinja", "A part of `jinja` of `w1` is a template")]
@@ -74,7 +74,8 @@ public sealed class HostVariablesTests
     public void an_unknown_value_is_an_error(string vars, string message)
     {
         var compilation = Compile(vars);
-        Assert.Contains(message, compilation.Findings.Single(finding => finding.Severity == Severity.Error).Message);
-        Assert.DoesNotContain("s3cr3t", compilation.HostExports.Single().Text);
+        var error = compilation.Findings.Single(finding => finding.Severity == Severity.Error);
+        Assert.Contains(message, error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("s3cr3t", compilation.HostExports.Single().Text, StringComparison.Ordinal);
     }
 }

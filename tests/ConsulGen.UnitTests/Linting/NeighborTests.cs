@@ -68,7 +68,7 @@ public sealed class NeighborTests
             """
         );
         var text = bundle.Text("hosts/dc1/lb1/rootfs/etc/keepalived/consul/keepalived.conf");
-        Assert.Contains("script \"'/opt/my consul/consul-vip' check", text);
+        Assert.Contains("script \"'/opt/my consul/consul-vip' check", text, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -96,8 +96,11 @@ public sealed class NeighborTests
     [InlineData("1.22.7", false)]
     public void an_unknown_key_says_whether_the_source_was_compared(string version, bool hasDoubt)
     {
-        var yaml = Federated.Replace("2.1.1", version).Replace("agent: {", "agent: { wibble_wobble: 1,");
+        var yaml = Federated
+            .Replace("2.1.1", version, StringComparison.Ordinal)
+            .Replace("agent: {", "agent: { wibble_wobble: 1,", StringComparison.Ordinal);
         var finding = Inputs.Findings(yaml).Single(finding => finding.Rule == "unknown-agent-key");
-        Assert.Equal((Severity.Error, hasDoubt), (finding.Severity, finding.Message.Contains("hasn't compared")));
+        Assert.Equal(Severity.Error, finding.Severity);
+        Assert.Equal(hasDoubt, finding.Message.Contains("hasn't compared", StringComparison.Ordinal));
     }
 }

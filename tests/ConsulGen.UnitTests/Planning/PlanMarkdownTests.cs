@@ -40,7 +40,7 @@ public sealed partial class PlanMarkdownTests : IDisposable
     {
         var change = VerdictCase.All["a restart hides two only instances"];
         var lines = Plan(change.Old, change.New).Split('\n');
-        Assert.Contains("find nothing for some seconds", lines[0]);
+        Assert.Contains("find nothing for some seconds", lines[0], StringComparison.Ordinal);
         Assert.Contains(lines, line => Regex.IsMatch(line, "^- .*find nothing for some seconds"));
     }
 

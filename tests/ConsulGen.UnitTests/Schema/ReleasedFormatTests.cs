@@ -1,4 +1,3 @@
-using ConsulGen.Import;
 using ConsulGen.Secrets;
 
 namespace ConsulGen.Tests.Schema;
@@ -90,14 +89,17 @@ public sealed class ReleasedFormatTests
         {
             scratch.Write("baseline.json", sample);
             var reported = Tool.Run(lint).Out;
-            Assert.All(ListEntries(sample), entry => Assert.DoesNotContain($" {entry.Split(": ")[1]}: ", reported));
+            Assert.All(ListEntries(sample), entry =>
+                Assert.DoesNotContain($" {entry.Split(": ")[1]}: ", reported, StringComparison.Ordinal)
+            );
         }
 
         Tool.Run([.. lint, "--write-baseline"]);
         var written = File.ReadAllText(scratch["baseline.json"]);
         Assert.Equal(ReadFormat(newest), ReadFormat(written));
         // Rules come and go, but this one shows the form of an entry.
-        Assert.Contains(ListEntries(newest).Single(entry => entry.Contains("unknown-agent-key")), ListEntries(written));
+        var unknown = ListEntries(newest).Single(line => line.Contains("unknown-agent-key", StringComparison.Ordinal));
+        Assert.Contains(unknown, ListEntries(written));
 
         static IEnumerable<string> ListEntries(string text) =>
             JsonNode.Parse(text)!["findings"]!.AsObject().Select(entry => entry.Key);

@@ -25,7 +25,8 @@ public class AlikeAgentsTests
     [InlineData(true, "agent: { addresses: { https: '${address} 127.0.0.1', dns: '${address}' } }")]
     [InlineData(true, "uses: { services: ['${node_name}'] }")]
     [InlineData(false, "agent: { data_dir: '/opt/${node_name}' }")]
-    [InlineData(false, "agent: { client_addr: '${address}' }")]
+    [InlineData(true, "agent: { client_addr: '${address}' }")]
+    [InlineData(false, "agent: { addresses: { http: '${address}' } }")]
     [InlineData(false, "systemd: { Service: { Environment: 'NODE=${node_name}' } }")]
     [InlineData(false, "tls: { cert: '/etc/ssl/${node_name}.pem' }")]
     [InlineData(false, "firewall: { allow: { http: '${address}' } }")]
@@ -98,7 +99,6 @@ public class AlikeAgentsTests
             .Topology!;
         var clients = topology.Datacenters[0].Clients;
 
-        foreach (var pr in typeof(Agent).GetProperties(System.Reflection.BindingFlags.Instance | System.Reflection.BindingFlags.Public | System.Reflection.BindingFlags.NonPublic).Where(q => q.CanWrite)) if (!Equals(pr.GetValue(clients[0]), pr.GetValue(clients[10]))) File.AppendAllText("/tmp/diag", pr.Name + "\n"); // DIAG
         Assert.Equal("h40", Assert.Single(clients, client => topology.Alike.GroupOf(client) is null).Name);
         Assert.Equal(10, clients.Select(topology.Alike.GroupOf).OfType<AlikeGroup>().Distinct().Count());
         Assert.All(clients, client => Assert.Equal(Show(client with { }, topology), Show(client, topology)));

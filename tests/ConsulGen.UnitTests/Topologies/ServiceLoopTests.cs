@@ -47,9 +47,10 @@ public sealed class ServiceLoopTests
     public void hosts_with_one_definition_get_their_own_number_of_instances()
     {
         var yaml = Inventory("b: { loop: '${vars.n}', port: 80 }", "n: []")
-            .Replace("hosts: { w1:", "hosts: { w2: { address: 10.0.1.2, vars: { n: [one] } }, w1:");
+            .Replace("{ w1:", "{ w2: { address: 10.0.1.2, vars: { n: [one] } }, w1:", StringComparison.Ordinal);
         var paths = Inputs.Build(yaml).Files.Select(file => file.Path);
-        Assert.Equal("hosts/dc1/w2/rootfs/etc/consul.d/service-b.hcl", paths.Single(p => p.Contains("d/service-b")));
+        var path = paths.Single(p => p.Contains("d/service-b", StringComparison.Ordinal));
+        Assert.Equal("hosts/dc1/w2/rootfs/etc/consul.d/service-b.hcl", path);
     }
 
     [Theory]
@@ -68,7 +69,7 @@ public sealed class ServiceLoopTests
     public void a_mistake_is_an_error(string service, string expected)
     {
         var errors = Inputs.Findings(Inventory(service, "url: ':${port}', text: x")).Where(IsError);
-        Assert.Contains(errors, error => $"{error.Rule}: {error.Message}".Contains(expected));
+        Assert.Contains(errors, error => $"{error.Rule}: {error.Message}".Contains(expected, StringComparison.Ordinal));
     }
 
     [Theory]
@@ -81,9 +82,10 @@ public sealed class ServiceLoopTests
     public void an_unmanaged_service_gets_its_permission_but_no_file()
     {
         var files = ListFiles("geth: { managed: false, port: 8545 }");
-        Assert.DoesNotContain(files, file => file.Contains("consul.d/service-geth"));
-        Assert.Contains(files, file => file.StartsWith("cluster/") && file.Contains("geth"));
-        Assert.Contains(files, file => file.Contains("\nforeign_service=geth\n"));
+        Assert.DoesNotContain(files, file => file.Contains("consul.d/service-geth", StringComparison.Ordinal));
+        var ofCluster = files.Where(file => file.StartsWith("cluster/", StringComparison.Ordinal));
+        Assert.Contains(ofCluster, file => file.Contains("geth", StringComparison.Ordinal));
+        Assert.Contains(files, file => file.Contains("\nforeign_service=geth\n", StringComparison.Ordinal));
     }
 
     private static bool IsError(Finding finding) => finding.Severity == Severity.Error;
