@@ -25,9 +25,10 @@ public static class Linter
         var found = rules.Select(_ => findings.CreateSibling()).ToArray();
         var indexes = Enumerable.Range(0, rules.Length);
         var keyRuleIndexes = indexes.Where(i => rules[i] is AgentKeyRule).ToList();
-        // All rules for single keys share one walk over the keys. That walk takes longest, so it starts first.
-        List<Action> work = [CheckKeys];
-        foreach (var i in indexes.Except(keyRuleIndexes))
+        var declaredRuleIndexes = indexes.Where(i => rules[i] is DeclaredKeyRule).ToList();
+        // The rules for single keys share two walks over the keys. These take longest, so they start first.
+        List<Action> work = [CheckKeys, CheckDeclaredKeys];
+        foreach (var i in indexes.Except(keyRuleIndexes).Except(declaredRuleIndexes))
             work.Add(() => rules[i].Check(topology, ReportOf(i)));
         ParallelWork.For(work.Count, i => work[i](), portion: 1);
         foreach (var bag in found)
@@ -48,6 +49,12 @@ public static class Linter
                         }
                     );
             };
+
+        void CheckDeclaredKeys() =>
+            DeclaredKeyRule.CheckAll(
+                topology,
+                declaredRuleIndexes.ConvertAll(i => ((DeclaredKeyRule)rules[i], ReportOf(i)))
+            );
 
         void CheckKeys()
         {

@@ -29,6 +29,7 @@ public static class Planner
         var comparingBundle = settings.CommittedBundle is { } committed && old is not null && !next.HasErrors
             ? Task.Run(() => new BundleDifference(committed, old, next, settings.DeployEmitter, settings.ChangedPaths))
             : null;
+        var approval = Task.Run(() => ComputeApproval(old?.Source, next.Source!));
         var (change, objects) = Compare(old, topology, settings, canBuild);
         var bundle = comparingBundle?.GetAwaiter().GetResult();
         change = bundle?.AddTo(change) ?? change;
@@ -67,14 +68,12 @@ public static class Planner
         // 4. Decide. Only a plan that isn't blocked says how to deploy it.
         if (plan.Verdict == Verdict.Blocked)
             return plan;
-        var deployed = old?.Source?.Text;
-        var wanted = next.Source!;
         var tasks = ManualTasks.Find(change, found, canBuild).ToLookup(t => t.Timing, t => t.Text);
         return plan with
         {
             Stages = stages,
             ChangesGenerator = bundle is not null && bundle.OldVersion != Manifest.OwnVersion,
-            Approval = deployed is null || deployed == wanted.Text ? null : wanted.ComputeApproval(deployed),
+            Approval = approval.GetAwaiter().GetResult(),
             Before = [.. tasks[Timing.Before]],
             After = [.. tasks[Timing.After]],
             Deployment =
@@ -94,6 +93,9 @@ public static class Planner
                 After = ["Stop its agents, and delete their files and secrets. Nothing deploys or removes them now."],
             };
 
+    private static string? ComputeApproval(InventorySource? old, InventorySource next) =>
+        old is null || old == next || old.Text == next.Text ? null : next.ComputeApproval(old.Text);
+
     private static (TopologyChange Change, ClusterObjects Objects) Compare(
         Compilation? old,
         Topology next,
@@ -101,7 +103,9 @@ public static class Planner
         bool canBuild
     )
     {
-        var change = TopologyDifference.Compare(old?.Topology ?? new(next.Name, []), next, canBuild) with
+        var changedPaths = old is null || settings.CommittedBundle is null ? null : settings.ChangedPaths;
+        var equal = new EqualFiles(old?.Topology == next ? [] : changedPaths);
+        var change = TopologyDifference.Compare(old?.Topology ?? new(next.Name, []), next, canBuild, equal) with
         {
             OldName = old is { Inventory.HasName: true } || settings.IsSameFile ? old?.Topology?.Name : null,
             Secrets = settings.Secrets,

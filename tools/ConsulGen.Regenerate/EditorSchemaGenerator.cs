@@ -45,7 +45,7 @@ internal sealed class EditorSchemaGenerator(JsonObject schema)
                 Extend(Inline(property), Words([.. words.All], ignoresCase: key.Path == "log_level"));
             var block = property["items"] ?? (key.Type == "object" ? property : property["additionalProperties"]);
             if (block is JsonObject inner && inner["properties"] is not null)
-                AddAgentKeys(inner, AgentKeys.PrefixOf(key)!);
+                AddAgentKeys(inner, key.ChildPrefix!);
         }
     }
 

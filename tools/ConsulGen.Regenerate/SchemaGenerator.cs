@@ -147,8 +147,8 @@ internal static class SchemaGenerator
 
     private static JsonObject Type(AgentKey key)
     {
-        var prefix = AgentKeys.PrefixOf(key);
-        var isFree = prefix is not null && AgentKeys.Instance.In(key).IsEmpty;
+        var prefix = key.ChildPrefix;
+        var isFree = prefix is not null && key.Children.IsEmpty;
         return key.Type switch
         {
             "string" when !key.Values.IsEmpty => Words(key),

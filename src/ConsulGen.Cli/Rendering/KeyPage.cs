@@ -73,7 +73,7 @@ internal static class KeyPage
                 "replaced by",
                 replacement.Words + (replacement.Since > key.Since.Earliest ? $" (since {replacement.Since})" : "")
             );
-        if (AgentKeys.Instance.In(key) is { IsEmpty: false } below)
+        if (key.Children is { IsEmpty: false } below)
             yield return ("keys", string.Join(", ", below.Select(k => k.Name)));
     }
 

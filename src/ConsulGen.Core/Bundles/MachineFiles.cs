@@ -16,8 +16,14 @@ public static class MachineFiles
     {
         var found = false;
         if (topology.HasCustomFiles)
-            foreach (var host in topology.Managed.Hosts)
-                found |= CheckCustomFiles(host, topology, customFileRule, findings);
+        {
+            List<Host> hosts = [.. topology.Managed.Hosts];
+            var bags = hosts.ConvertAll(_ => findings.CreateSibling());
+            ParallelWork.For(hosts.Count, i => CheckCustomFiles(hosts[i], topology, customFileRule, bags[i]));
+            bags.ForEach(findings.Add);
+            found = bags.Exists(bag => bag.Findings.Count > 0);
+        }
+
         foreach (var host in topology.Managed.Hosts.Where(host => HasCapitalsInPaths(host, topology)))
             found |= CheckCaseOfDirectories(host, topology, findings);
         foreach (var machine in topology.Managed.SharedMachines)
@@ -71,8 +77,7 @@ public static class MachineFiles
     /// <returns>The first directory that an earlier path has in another case. Null if there is none.</returns>
     private static string? RecordSpellings(string path, Dictionary<string, string> spellings)
     {
-        var directories = Enumerable.Range(0, path.Length).Where(i => path[i] == '/').Select(i => path[..i]);
-        foreach (var directory in directories)
+        foreach (var directory in ListDirectories(path))
         {
             spellings.TryAdd(directory, directory);
             if (spellings[directory] != directory)
@@ -143,11 +148,10 @@ public static class MachineFiles
                 : "Set another systemd unit name (`consul.unit`) and other directories for one of them.";
     }
 
-    private static bool CheckCustomFiles(Host host, Topology topology, string rule, FindingBag findings)
+    private static void CheckCustomFiles(Host host, Topology topology, string rule, FindingBag findings)
     {
         if (topology.GetCustomFiles(host) is not { IsEmpty: false } custom)
-            return false;
-        var found = false;
+            return;
         // Only the files in this directory differ on each host, and take time to render.
         var isNearConfiguration = host is Agent { Install.ConfigDir: var directory }
             && custom.Any(own => PathsConflict(host.ResolveLinks(own.File.Path), host.ResolveLinks(directory)));
@@ -166,12 +170,18 @@ public static class MachineFiles
         // The machines of a pool use these two paths at boot.
         if (host is Agent { Pool: not null } pool)
             taken.UnionWith([Pool.Directory, PoolImage.PathOfMachineConfig(pool)]);
+        // A host can have thousands of custom files, so they are found by their paths and their directories.
+        var earlier = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        var earlierBelow = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         foreach (var file in custom.Select(f => f.File))
         {
             var path = host.ResolveLinks(file.Path);
-            if (taken.FirstOrDefault(p => PathsConflict(p, path)) is { } other)
+            var directories = ListDirectories(path).ToList();
+            var other = taken.FirstOrDefault(p => PathsConflict(p, path))
+                ?? directories.Append(path).Select(earlier.GetValueOrDefault).OfType<string>().FirstOrDefault()
+                ?? earlierBelow.GetValueOrDefault(path);
+            if (other is not null)
             {
-                found = true;
                 var reason = other == file.Path ? "this file" : $"`{other}`";
                 findings.Add(
                     rule,
@@ -183,11 +193,14 @@ public static class MachineFiles
                 );
             }
 
-            taken.Add(path);
+            earlier.TryAdd(path, path);
+            directories.ForEach(directory => earlierBelow.TryAdd(directory, path));
         }
-
-        return found;
     }
+
+    /// <summary>The directories in a path, from the root down.</summary>
+    private static IEnumerable<string> ListDirectories(string path) =>
+        Enumerable.Range(0, path.Length).Where(i => path[i] == '/').Select(i => path[..i]);
 
     /// <summary>Whether the paths are equal, or one is a directory in the other.</summary>
     private static bool PathsConflict(string path, string other) =>

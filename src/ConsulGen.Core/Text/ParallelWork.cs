@@ -13,7 +13,12 @@ public static class ParallelWork
     private const int Portion = 64;
 
     // More threads would only wait for the file system or memory.
-    private static readonly ParallelOptions FourThreads = new() { MaxDegreeOfParallelism = 4 };
+    private static readonly ParallelOptions Threads = new()
+    {
+#pragma warning disable RS0030 // The number of threads doesn't affect any result.
+        MaxDegreeOfParallelism = Math.Min(4, Environment.ProcessorCount),
+#pragma warning restore RS0030
+    };
 
     public static void ForEach<T>(IReadOnlyList<T> items, Action<T> action) => For(items.Count, i => action(items[i]));
 
@@ -30,7 +35,7 @@ public static class ParallelWork
         }
 
         var failures = new ConcurrentDictionary<int, Exception>();
-        Parallel.ForEach(Partitioner.Create(0, count, portion), FourThreads, (range, state) =>
+        Parallel.ForEach(Partitioner.Create(0, count, portion), Threads, (range, state) =>
         {
             var (from, to) = range;
             try

@@ -144,7 +144,7 @@ public sealed class Topology
     public string InventoryPath { get; init; } = "inventory.yml";
 
     /// <summary>The directory of the bundles, from the same directory as <see cref="InventoryPath"/>.</summary>
-    public string OutputPath { get; private init; } = Inventory.UsualOutput;
+    public string OutputPath { get; private set; } = Inventory.UsualOutput;
 
     /// <summary>The lines of <c>header</c>, without comment signs. Empty without one.</summary>
     public string Header { get; init; } = "";
@@ -274,8 +274,15 @@ public sealed class Topology
     public Topology WithName(string name) => name == Name ? this : Copy(Datacenters, name: name);
 
     /// <param name="path">The new <see cref="OutputPath"/>. Null keeps it.</param>
-    public Topology WithOutput(string? path) =>
-        path is null || path == OutputPath ? this : Copy(Datacenters, output: path);
+    public Topology WithOutput(string? path)
+    {
+        if (path is null || path == OutputPath)
+            return this;
+        // Only the README reads it, so the copy can share all that was derived.
+        var copy = (Topology)MemberwiseClone();
+        copy.OutputPath = path;
+        return copy;
+    }
 
     public Topology With(AclDefinitions acl) => Copy(Datacenters, acl: acl);
 
@@ -312,8 +319,7 @@ public sealed class Topology
         TemplateSet? templates = null,
         AclDefinitions? acl = null,
         IEnumerable<ConfigEntry>? bootstrapped = null,
-        string? name = null,
-        string? output = null
+        string? name = null
     ) =>
         new(name ?? Name, datacenters)
         {
@@ -325,7 +331,7 @@ public sealed class Topology
             IsImported = IsImported,
             Identity = Identity,
             InventoryPath = InventoryPath,
-            OutputPath = output ?? OutputPath,
+            OutputPath = OutputPath,
             Header = Header,
             ConfigEntries = ConfigEntries,
             BootstrappedEntries = bootstrapped ?? BootstrappedEntries,

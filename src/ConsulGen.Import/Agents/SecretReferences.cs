@@ -95,7 +95,7 @@ internal sealed class SecretReferences(FindingBag findings)
             var isSecret = (key?.IsSecret ?? SecretNames.IsName(entry.Key)) && !IsPublicHeader(map, entry.Key);
             // A Vault role ID is a secret if there is no secret ID, because it then logs in alone.
             isSecret |= entry.Key == "role_id" && map["secret_id"] is null;
-            var inner = key is null ? null : AgentKeys.PrefixOf(key);
+            var inner = key?.ChildPrefix;
             if (inner is not null && AgentKeys.Instance.GetChildren(inner).IsEmpty)
                 inner = null;
             return Replace(entry.Value, isSecret, NameOf(prefix ?? "", entry.Key), inner, change);

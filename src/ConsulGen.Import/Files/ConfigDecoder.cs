@@ -89,7 +89,7 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
                 $"In a .hcl file, this JSON means several blocks `{key.Name}`.",
                 "Rename it to .json."
             );
-        return AgentKeys.Instance.In(key).IsEmpty ? map : Decode(map, AgentKeys.PrefixOf(key)!);
+        return key.Children.IsEmpty ? map : Decode(map, key.ChildPrefix!);
     }
 
     /// <summary>When HCL reads JSON, it repeats an object that has only objects, once for each of them.</summary>

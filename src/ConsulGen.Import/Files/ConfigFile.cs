@@ -241,7 +241,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     {
         if (ConfigDecoder.KeyOf("", entry.Key) is not { } key)
             return false;
-        if (AgentKeys.PrefixOf(key) is not { } prefix || AgentKeys.Instance.GetChildren(prefix).IsEmpty)
+        if (key.ChildPrefix is not { } prefix || key.Children.IsEmpty)
             return true;
         var hasFreeNames = key.Type == "map<string,object>";
         return Maps(entry.Value).Any(block => hasFreeNames || block.IsEmpty || block.Entries.Any(IsKnown));

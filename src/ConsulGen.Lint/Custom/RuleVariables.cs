@@ -77,7 +77,7 @@ internal static class RuleVariables
 
     private static VariableShape ShapeOfConsulKey(AgentKey key)
     {
-        if (AgentKeys.PrefixOf(key) is not { } prefix || key.Type.StartsWith("map", StringComparison.Ordinal))
+        if (key.ChildPrefix is not { } prefix || key.Type.StartsWith("map", StringComparison.Ordinal))
         {
             // Consul accepts `log_level` in any case, so a rule may compare it with both spellings.
             var inOtherCase = key.Values.SelectMany(word => new[] { word.ToLowerInvariant(), word.ToUpperInvariant() });

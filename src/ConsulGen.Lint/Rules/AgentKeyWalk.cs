@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
@@ -17,13 +18,15 @@ public static class AgentKeyWalk
     /// <param name="Key">Null if the table doesn't have it.</param>
     /// <param name="Map">The map that contains the key, after inheritance.</param>
     /// <param name="Prefix">The prefix of this map's keys in the table.</param>
+    /// <param name="IsNewerConsul">Whether the agent's release is newer than the table, and than Version.</param>
     public readonly record struct Visit(
         string Path,
         AgentKey? Key,
         Entry Entry,
         MapValue Map,
         string Prefix,
-        ConsulVersion Version
+        ConsulVersion Version,
+        bool IsNewerConsul
     )
     {
         /// <summary>The key's name in messages.</summary>
@@ -45,9 +48,11 @@ public static class AgentKeyWalk
     /// </summary>
     public delegate void EffectiveVisit(Agent agent, in Visit visit);
 
+    /// <summary>Receives a key, and returns whether it wants those below it.</summary>
+    public delegate bool Visitor(in Visit visit);
+
     /// <summary>Visits the keys as the inventory declares them, including those that Consul doesn't know.</summary>
-    /// <param name="visit">Returns whether to visit the keys below this one.</param>
-    public static void WalkDeclared(IEnumerable<Agent> agents, Func<Visit, bool> visit)
+    public static void WalkDeclared(IEnumerable<Agent> agents, params ReadOnlySpan<Visitor> visitors)
     {
         var walked = new HashSet<(MapValue, ConsulVersion)>();
         Agent? previous = null;
@@ -57,20 +62,16 @@ public static class AgentKeyWalk
             if (previous is not null && ShareDeclarations(agent, previous) && agent.PortSet == previous.PortSet)
                 continue;
             previous = agent;
-            var version = agent.Version.ClampedToNewest;
+            var version = agent.Version;
             if (walked.Add((agent.DeclaredConfig, version)))
-                Walk(agent.DeclaredConfig, "", version, visit);
-            if (!agent.PortSet.IsEmpty)
-            {
-                if (walked.Add((agent.PortSet, version)))
-                    Walk(agent.PortSet, "ports.", version, visit);
-            }
-
+                Walk(agent.DeclaredConfig, "", version, visitors);
+            if (!agent.PortSet.IsEmpty && walked.Add((agent.PortSet, version)))
+                Walk(agent.PortSet, "ports.", version, visitors);
             if (!walked.Add((agent.DeclaredServices, version)))
                 continue;
             foreach (var service in agent.DeclaredServices.Entries)
                 if (service.Value is MapValue definition)
-                    Walk(definition, "service.", version, visit);
+                    Walk(definition, "service.", version, visitors);
         }
     }
 
@@ -90,14 +91,14 @@ public static class AgentKeyWalk
         // The first agent of a run of similar agents. The others skip the values that they share with it.
         Agent? model = null;
         Agent? current = null;
-        Func<Visit, bool> visitKnown = VisitKnown;
+        Visitor[] visitKnown = [VisitKnown];
         foreach (var agent in topology.DistinctAgents)
         {
             current = agent;
             var isLikeModel = model is not null && ShareDeclarations(agent, model) && agent.IsServer == model.IsServer;
             if (!isLikeModel)
                 model = null;
-            var version = agent.Version.ClampedToNewest;
+            var version = agent.Version;
             Walk(agent.Config, "", version, visitKnown, model?.Config);
             for (var i = 0; i < agent.Services.Length; i++)
             {
@@ -108,7 +109,7 @@ public static class AgentKeyWalk
             model ??= agent;
         }
 
-        bool VisitKnown(Visit found)
+        bool VisitKnown(in Visit found)
         {
             if (found.Key?.IsKnownTo(found.Version) is not true || current is null)
                 return false;
@@ -123,10 +124,11 @@ public static class AgentKeyWalk
         MapValue map,
         string prefix,
         ConsulVersion version,
-        Func<Visit, bool> visit,
+        ReadOnlySpan<Visitor> visitors,
         MapValue? walked = null
     )
     {
+        var (knownVersion, isNewer) = (version.ClampedToNewest, version.IsNewerThanKnown);
         for (var i = 0; i < map.Entries.Length; i++)
         {
             var entry = map.Entries[i];
@@ -138,9 +140,13 @@ public static class AgentKeyWalk
             if (entry.Value is ScalarValue { Kind: ScalarKind.Null })
                 continue;
             var key = AgentKeys.Instance.Find(prefix, entry.Key);
-            var goesDeeper = visit(new Visit(key?.Path ?? prefix + entry.Key, key, entry, map, prefix, version));
-            if (goesDeeper && key is not null)
-                WalkChildren(key, entry.Value, version, visit, walkedValue);
+            var visit = new Visit(key?.Path ?? prefix + entry.Key, key, entry, map, prefix, knownVersion, isNewer);
+            var deeper = key is { Children.IsEmpty: false } ? new List<Visitor>(visitors.Length) : null;
+            foreach (var visitor in visitors)
+                if (visitor(visit))
+                    deeper?.Add(visitor);
+            if (deeper is [_, ..])
+                WalkChildren(key!, entry.Value, version, CollectionsMarshal.AsSpan(deeper), walkedValue);
         }
     }
 
@@ -148,27 +154,26 @@ public static class AgentKeyWalk
         AgentKey key,
         Value value,
         ConsulVersion version,
-        Func<Visit, bool> visit,
+        ReadOnlySpan<Visitor> visitors,
         Value? walked
     )
     {
-        if (AgentKeys.PrefixOf(key) is not { } prefix || AgentKeys.Instance.GetChildren(prefix).IsEmpty)
-            return;
+        var prefix = key.ChildPrefix!;
         switch (value)
         {
             case MapValue entries when key.Type == "map<string,object>":
                 foreach (var entry in entries.Entries)
                     if (entry.Value is MapValue inner)
-                        Walk(inner, prefix, version, visit);
+                        Walk(inner, prefix, version, visitors);
                 break;
             case MapValue map:
-                Walk(map, prefix, version, visit, walked as MapValue);
+                Walk(map, prefix, version, visitors, walked as MapValue);
                 break;
             case ListValue list:
                 var others = (walked as ListValue)?.Items ?? [];
                 for (var i = 0; i < list.Items.Length; i++)
                     if (list.Items[i] is MapValue inner)
-                        Walk(inner, prefix, version, visit, i < others.Length ? others[i] as MapValue : null);
+                        Walk(inner, prefix, version, visitors, i < others.Length ? others[i] as MapValue : null);
                 break;
         }
     }

@@ -6,33 +6,33 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Lint;
 
 /// <summary>Finds keys that have another name in the agent's release.</summary>
-internal static class KeyRenames
+internal sealed class KeyRenames
 {
     /// <summary>Keys with a new name and the same meaning. If both are in one map, by both names.</summary>
     private static readonly Dictionary<string, (AgentKey Old, AgentKey New)> Renamed = FindRenamed();
 
-    /// <summary>
-    /// Fixes by the position of the key. Hosts can share a key, so it is renamed only if all of them need the same
-    /// name.
-    /// </summary>
-    public static IReadOnlyDictionary<SourceSpan, Fix> Find(Topology topology)
+    private readonly Dictionary<SourceSpan, Fix> _fixes = [];
+
+    private KeyRenames(Topology topology)
     {
-        var renames = new Dictionary<SourceSpan, Fix>();
         var refused = new HashSet<SourceSpan>();
-        AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
+        AgentKeyWalk.WalkDeclared(topology.Agents, (in visit) =>
         {
             if (NameFor(visit.Path, visit.Version) is not { } name)
                 return true;
             if (name != visit.Entry.Key && Rename(visit, name) is { } fix)
-                renames[visit.Entry.KeySpan] = fix;
+                _fixes[visit.Entry.KeySpan] = fix;
             else
                 refused.Add(visit.Entry.KeySpan);
             return true;
         });
         foreach (var place in refused)
-            renames.Remove(place);
-        return renames;
+            _fixes.Remove(place);
     }
+
+    /// <summary>The fix for a key. Hosts can share a key, so it has one only if all need the same name.</summary>
+    public static Fix? FindFix(SourceSpan key, Topology topology) =>
+        topology.GetOrCreate(topology => new KeyRenames(topology))._fixes.GetValueOrDefault(key);
 
     /// <summary>A name such as <c>ui_config.enabled</c> moves the key into a new block.</summary>
     private static Fix? Rename(AgentKeyWalk.Visit visit, string name)

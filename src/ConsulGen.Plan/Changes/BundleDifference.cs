@@ -100,7 +100,7 @@ internal sealed class BundleDifference
     {
         // The same inventory gives the same bytes. Its source has the files that it names, but not each of its keys.
         var hasSameYaml = old.YamlFiles.Select(f => f.Text).SequenceEqual(next.YamlFiles.Select(f => f.Text));
-        if (hasSameYaml && old.Source!.Text == next.Source!.Text)
+        if (old.Source == next.Source || (hasSameYaml && old.Source!.Text == next.Source!.Text))
             return [];
         var readingOld = Task.Run(() => ReadTexts(old.Topology!.WithName(next.Topology!.Name), old));
         var newTexts = ReadTexts(next.Topology!, next);
@@ -154,7 +154,7 @@ internal sealed class BundleDifference
     }
 
     /// <summary>The <see cref="Host.BundlePath"/> of the host that has this file, if a host has it.</summary>
-    private static string GetHostDirectory(string path) => string.Join('/', path.Split('/').Take(3));
+    public static string GetHostDirectory(string path) => string.Join('/', path.Split('/').Take(3));
 
     /// <summary>
     /// Whether the old inventory gives each changed file as it was committed. This renders only the hosts with such

@@ -15,9 +15,18 @@ internal static class ServiceDifferences
         if (change.Old.Datacenters.IsEmpty)
             return [];
         var pairs = change.Pairs;
+        // An agent's keys cover its services, but not the external ones that it registers.
+        var unchanged = change
+            .Agents.Where(agent => agent is { Old: not null, New: not null, Keys.IsEmpty: true })
+            .Select(agent => agent.Agent.BundlePath)
+            .ToHashSet();
+        var instances = pairs.Instances.Where(pair =>
+            pair is not { Relation: Relation.Same, Old.IsExternal: false, New: { IsExternal: false } next }
+            || !unchanged.Contains(next.Agent.BundlePath)
+        );
         return
         [
-            .. pairs.Instances.SelectMany(ForInstance),
+            .. instances.SelectMany(ForInstance),
             .. pairs.Instances.SelectMany(pair => ForOtherGroup(pair, pairs.Hosts)),
             .. pairs.Apps.SelectMany(ForApp),
         ];

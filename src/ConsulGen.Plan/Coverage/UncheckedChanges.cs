@@ -255,8 +255,11 @@ internal sealed class UncheckedChanges(
         var selectors = change.Pairs.Lookups.Select(l => l.Old?.Target.Selector).OfType<ServiceSelector>().ToList();
         foreach (var service in ServiceChange.Find(change).Where(service => service.New.Count > 0))
         {
-            var searched = selectors.Where(s => s.Accepts(service.Name)).SelectMany(s => s.Tags.Items);
-            var lost = service.ListLostTags().Except(searched).Where(tag => !LookupDegraded.ConfiguresProxy(tag));
+            var lost = service
+                .ListLostTags()
+                .Distinct()
+                .Where(tag => !LookupDegraded.ConfiguresProxy(tag))
+                .Where(tag => !selectors.Exists(s => s.Accepts(service.Name) && s.Tags.Items.Contains(tag)));
             var tags = lost.Where(tag => !service.BreaksLookup(change, tag) && !IsRetired(tag, service)).ToList();
             if (tags.Count == 0)
                 continue;

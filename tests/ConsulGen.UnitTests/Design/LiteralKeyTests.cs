@@ -41,6 +41,6 @@ public sealed class LiteralKeyTests
         AgentKeys.Instance.Find(string.Join('.', path)) is not null
         || (
             AgentKeys.Instance.Find(string.Join('.', path[..^1])) is { Type: ['m', 'a', 'p', ..] } parent
-            && AgentKeys.Instance.In(parent).IsEmpty
+            && parent.Children.IsEmpty
         );
 }

@@ -59,7 +59,7 @@ public sealed class VerdictTests
     public void each_agent_key_is_harmless_or_has_a_risk_or_says_what_to_review()
     {
         var judged = RiskCatalog.Rules.SelectMany(rule => rule.JudgedKeys).ToHashSet();
-        var leaves = AgentKeys.Instance.All.Where(key => AgentKeys.Instance.In(key).IsEmpty);
+        var leaves = AgentKeys.Instance.All.Where(key => key.Children.IsEmpty);
         // The keys below these lists are those of `check` and `service`.
         var others = leaves.Where(key => key.Path is not ("checks" or "services"));
 

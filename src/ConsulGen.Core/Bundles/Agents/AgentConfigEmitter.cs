@@ -48,7 +48,7 @@ internal static class HclLimits
         {
             if (!HasListOfOne(entry.Value) || AgentKeys.Instance.Find(prefix, entry.Key) is not { } key)
                 continue;
-            if (HasFreeKeys(key) || Maps(entry.Value).Any(inner => Exceeds(inner, AgentKeys.PrefixOf(key) ?? "")))
+            if (HasFreeKeys(key) || Maps(entry.Value).Any(inner => Exceeds(inner, key.ChildPrefix ?? "")))
                 return true;
         }
 
@@ -56,7 +56,7 @@ internal static class HclLimits
     }
 
     private static bool HasFreeKeys(AgentKey key) =>
-        key.Type == "map<string,any>" || (AgentKeys.PrefixOf(key) is not null && AgentKeys.Instance.In(key).IsEmpty);
+        key.Type == "map<string,any>" || (key.ChildPrefix is not null && key.Children.IsEmpty);
 
     private static IEnumerable<MapValue> Maps(Value value) =>
         value switch

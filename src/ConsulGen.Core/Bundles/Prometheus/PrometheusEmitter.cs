@@ -75,13 +75,16 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     public static IEnumerable<string> ListOwnJobNames(Topology topology, Monitoring monitoring) =>
         ListOwnJobs(topology, monitoring).SelectMany(job => new[] { job.Name, job.JobLabel });
 
-    private static List<ScrapeConfig> ListOwnJobs(Topology topology, Monitoring monitoring) =>
-        [
-            .. AgentJobs(topology, monitoring),
-            .. topology.Pools.Where(monitoring.Scrapes).SelectMany(p => PoolJob(p, topology, monitoring)),
-            .. ProbeJobs(topology, monitoring),
-            .. BackupJob(topology, monitoring),
-        ];
+    /// <summary>They have a target for each host, so a topology keeps them.</summary>
+    private static ScrapeConfig[] ListOwnJobs(Topology topology, Monitoring monitoring) =>
+        topology.GetOrCreate<ScrapeConfig[]>(_ =>
+            [
+                .. AgentJobs(topology, monitoring),
+                .. topology.Pools.Where(monitoring.Scrapes).SelectMany(p => PoolJob(p, topology, monitoring)),
+                .. ProbeJobs(topology, monitoring),
+                .. BackupJob(topology, monitoring),
+            ]
+        );
 
     private static BundleFile Write(string name, List<(string, Value)> document, string purpose) =>
         new(

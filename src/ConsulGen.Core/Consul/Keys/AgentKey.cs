@@ -41,6 +41,15 @@ public sealed class AgentKey
     /// <summary>string, int, uint, float, bool, duration, object, list&lt;…&gt;, map&lt;…&gt; or any.</summary>
     public string Type => field ??= Text(_json, "type");
 
+    /// <summary>
+    /// The prefix for <see cref="AgentKeys.GetChildren"/> of the object at this key. Null if it accepts any keys, or
+    /// holds no object.
+    /// </summary>
+    public string? ChildPrefix => Parsed.ChildPrefix;
+
+    /// <summary>The keys of the object at this key. Empty if it accepts any keys, or holds no object.</summary>
+    public ImmutableArray<AgentKey> Children => Parsed.Children;
+
     public FirstReleases Since => field ??= FirstReleases.Parse(Text(_json, "since"));
 
     public string Description => Text(_json, "description");
@@ -49,12 +58,12 @@ public sealed class AgentKey
     public ConsulVersion? Removed => Parsed.Removed;
 
     /// <summary>The first release that only warns about the removed key.</summary>
-    public ConsulVersion? ToleratedFrom => FindVersion("tolerated_from");
+    public ConsulVersion? ToleratedFrom => Parsed.ToleratedFrom;
 
     public ConsulVersion? Deprecated => FindVersion("deprecated");
 
     /// <summary>The first release that warns that the key is deprecated.</summary>
-    public ConsulVersion? WarnsSince => FindVersion("warns_since");
+    public ConsulVersion? WarnsSince => Parsed.WarnsSince;
 
     /// <summary>The keys that replace it, oldest first.</summary>
     public ImmutableArray<KeyReplacement> Replacements => Parsed.Replacements;
@@ -78,7 +87,7 @@ public sealed class AgentKey
         Find("change") is { } json ? new(Text(json, "server"), Text(json, "client"), Text(json, "note")) : null;
 
     /// <summary>The values that Consul starts with, such as <c>1..10</c> or <c>6h..</c>. Null for all.</summary>
-    public string? Range => Find("range")?.GetString() ?? (Type == "uint" ? "0.." : null);
+    public string? Range => Parsed.Range;
 
     /// <summary>
     /// The range in which a change can do no harm, written as in <c>tuning-keys.txt</c>. Empty for all values. Null if
@@ -99,7 +108,7 @@ public sealed class AgentKey
     public string? Review => Find("review")?.GetString();
 
     /// <summary>The first release that reads the key but ignores it.</summary>
-    public ConsulVersion? WithoutEffectSince => FindVersion("without_effect_since");
+    public ConsulVersion? WithoutEffectSince => Parsed.WithoutEffectSince;
 
     /// <summary>Whether clients ignore the key.</summary>
     public bool IsForServers => Parsed.IsForServers;
@@ -110,16 +119,16 @@ public sealed class AgentKey
     /// <summary>Whether an agent with the wrong role refuses to start, instead of ignoring the key.</summary>
     public bool IsRefusedElsewhere => IsTrue("refused_elsewhere");
 
-    public bool IsSecret => IsTrue("secret");
+    public bool IsSecret => Parsed.IsSecret;
 
-    public bool IsInternal => IsTrue("internal");
+    public bool IsInternal => Parsed.IsInternal;
 
-    public bool IsEnterprise => IsTrue("enterprise");
+    public bool IsEnterprise => Parsed.IsEnterprise;
 
     /// <summary>
     /// Whether the community edition refuses to start with the key. It ignores most other Enterprise keys.
     /// </summary>
-    public bool IsRefusedByCommunity => Find("ce_effect")?.GetString() == "error";
+    public bool IsRefusedByCommunity => Parsed.IsRefusedByCommunity;
 
     /// <summary>Other names of the key that checks accept, in any case.</summary>
     public ImmutableArray<string> Aliases => Items(Find("aliases"), Text);
@@ -149,17 +158,7 @@ public sealed class AgentKey
     /// <summary>The key that a release uses instead. Null if this one is still right.</summary>
     public KeyReplacement? ReplacementFor(ConsulVersion version) => Replacements.LastOrDefault(r => version >= r.Since);
 
-    private Fields Parsed =>
-        field ??= new(
-            FindVersion("removed"),
-            FindVersion("reloadable_since"),
-            Find("replacement") is { } json ? ReadReplacements(json) : [],
-            IsTrue("server_only"),
-            IsTrue("client_only"),
-            IsTrue("partly_reloadable"),
-            IsTrue("only_for_starting"),
-            Find("default") is { ValueKind: JsonValueKind.String } text ? Text(text) : Find("default")?.GetRawText()
-        );
+    private Fields Parsed => field ??= new(this);
 
     private JsonElement? Find(string field) => _json.TryGetProperty(field, out var value) ? value : null;
 
@@ -193,16 +192,46 @@ public sealed class AgentKey
         ?? throw new InvalidDataException($"agent-keys.json: {json.GetRawText()} is no version");
 
     /// <summary>The fields that are read for each host, so they are parsed once.</summary>
-    private sealed record Fields(
-        ConsulVersion? Removed,
-        ConsulVersion? ReloadableSince,
-        ImmutableArray<KeyReplacement> Replacements,
-        bool IsForServers,
-        bool IsForClients,
-        bool IsPartlyReloadable,
-        bool IsOnlyForStarting,
-        string? Default
-    );
+    private sealed class Fields(AgentKey key)
+    {
+        public ConsulVersion? Removed { get; } = key.FindVersion("removed");
+        public ConsulVersion? ReloadableSince { get; } = key.FindVersion("reloadable_since");
+        public ConsulVersion? ToleratedFrom { get; } = key.FindVersion("tolerated_from");
+        public ConsulVersion? WarnsSince { get; } = key.FindVersion("warns_since");
+        public ConsulVersion? WithoutEffectSince { get; } = key.FindVersion("without_effect_since");
+        public bool IsForServers { get; } = key.IsTrue("server_only");
+        public bool IsForClients { get; } = key.IsTrue("client_only");
+        public bool IsPartlyReloadable { get; } = key.IsTrue("partly_reloadable");
+        public bool IsOnlyForStarting { get; } = key.IsTrue("only_for_starting");
+        public bool IsSecret { get; } = key.IsTrue("secret");
+        public bool IsInternal { get; } = key.IsTrue("internal");
+        public bool IsEnterprise { get; } = key.IsTrue("enterprise");
+        public bool IsRefusedByCommunity { get; } = key.Find("ce_effect")?.GetString() == "error";
+        public string? Range { get; } = key.Find("range")?.GetString() ?? (key.Type == "uint" ? "0.." : null);
+        public string? ChildPrefix { get; } = FindChildPrefix(key);
+
+        public ImmutableArray<AgentKey> Children { get; } =
+            FindChildPrefix(key) is { } prefix ? AgentKeys.Instance.GetChildren(prefix) : [];
+
+        public ImmutableArray<KeyReplacement> Replacements { get; } =
+            key.Find("replacement") is { } json ? ReadReplacements(json) : [];
+
+        public string? Default { get; } =
+            key.Find("default") is { ValueKind: JsonValueKind.String } text
+                ? Text(text)
+                : key.Find("default")?.GetRawText();
+
+        private static string? FindChildPrefix(AgentKey key) =>
+            key.Type switch
+            {
+                "object" => key.Path + ".",
+                "list<object>" => key.Path + "[].",
+                "map<string,object>" => key.Path + ".*.",
+                "object<service>" or "list<service>" => "service.",
+                "object<check>" or "list<check>" => "check.",
+                _ => null,
+            };
+    }
 }
 
 /// <summary>What servers and clients need for a changed key. Each is the name of a plan's <c>ChangeClass</c>.</summary>

@@ -48,24 +48,6 @@ public sealed class AgentKeys
     /// </summary>
     public ImmutableArray<AgentKey> GetChildren(string prefix) => _children.GetValueOrDefault(prefix, []);
 
-    /// <summary>The keys of the object at this key. Empty if it accepts any keys, or holds no object.</summary>
-    public ImmutableArray<AgentKey> In(AgentKey key) => PrefixOf(key) is { } prefix ? GetChildren(prefix) : [];
-
-    /// <summary>
-    /// The prefix for <see cref="GetChildren"/> of the object at this key. Null if it accepts any keys,
-    /// or holds no object.
-    /// </summary>
-    public static string? PrefixOf(AgentKey key) =>
-        key.Type switch
-        {
-            "object" => key.Path + ".",
-            "list<object>" => key.Path + "[].",
-            "map<string,object>" => key.Path + ".*.",
-            "object<service>" or "list<service>" => "service.",
-            "object<check>" or "list<check>" => "check.",
-            _ => null,
-        };
-
     private static AgentKeys Read()
     {
         // The document must stay open, because the keys read from it later.

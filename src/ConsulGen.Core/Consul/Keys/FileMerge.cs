@@ -16,6 +16,6 @@ public static class FileMerge
     /// </summary>
     public static string? FindInnerPrefix(string prefix, string name) =>
         AgentKeys.Instance.Find(prefix, name) is { } key && !key.Type.StartsWith("map<", StringComparison.Ordinal)
-            ? AgentKeys.PrefixOf(key)
+            ? key.ChildPrefix
             : null;
 }

@@ -35,7 +35,7 @@ internal static class RegistrationKeys
 
     /// <summary>Keys that users choose keep their names.</summary>
     private static Value ConvertChildren(AgentKey? key, Value value) =>
-        key is null || AgentKeys.PrefixOf(key) is not { } prefix
+        key is null || key.ChildPrefix is not { } prefix
             ? value
             : value switch
             {

@@ -92,12 +92,12 @@ public sealed partial class InventorySource
     private string Write(YamlMapping root, IReadOnlyList<ContentRead> reads)
     {
         var directories = reads.Select(read => read.Directory).Distinct().ToList();
-        var files = new SortedDictionary<string, JsonNode?>(StringComparer.Ordinal);
+        var files = new SortedDictionary<string, SourceText>(StringComparer.Ordinal);
         foreach (var (fileName, directory, text) in reads)
         {
             var prefix = directories.Count > 1 ? $"{directories.IndexOf(directory)}/" : "";
             _prefixes[fileName.Span] = prefix;
-            files[PortablePath.Normalize(prefix + fileName.Text)] = JsonLines.List(text.Text.Split('\n'));
+            files[PortablePath.Normalize(prefix + fileName.Text)] = text;
         }
 
         List<string> lines = [];
@@ -112,9 +112,12 @@ public sealed partial class InventorySource
         {
             ["format"] = OwnFormat,
             ["inventory"] = JsonLines.List(lines),
-            ["files"] = new JsonObject(files),
+            ["files"] = new JsonObject(files.Select(file => ToJson(file.Key, file.Value))),
         };
         return source.ToJsonString(JsonOptions) + "\n";
+
+        static KeyValuePair<string, JsonNode?> ToJson(string name, SourceText file) =>
+            new(name, JsonLines.List(file.Text.Split('\n')));
     }
 
     /// <summary>At the top, <c>acl: false</c> only confirms the default, so adding it needs no deployment.</summary>

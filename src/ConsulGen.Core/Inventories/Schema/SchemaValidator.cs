@@ -13,10 +13,13 @@ public static class SchemaValidator
     /// <summary>Reports each mistake that NJsonSchema finds.</summary>
     public static void Validate(YamlMapping root, FindingBag findings)
     {
-        using var reader = new YamlJsonReader(root);
-        var token = JToken.Load(reader);
         var schema = Schema.Value!.Root;
-        foreach (var error in schema.Validate(token))
+        // Hosts mostly repeat each other's form. Only a mistake needs all of them, to be found at each position.
+        using var sample = new YamlJsonReader(SchemaSample.Create(root, schema));
+        if (schema.Validate(JToken.Load(sample)).Count == 0)
+            return;
+        using var reader = new YamlJsonReader(root);
+        foreach (var error in schema.Validate(JToken.Load(reader)))
             new SchemaFindings(schema, reader, findings).Report(error);
     }
 }

@@ -46,7 +46,7 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
         return true;
     }
 
-    private IEnumerable<(JsonToken Token, object? Value, YamlNode Node)> Tokens(YamlNode node, bool isHosts = false)
+    private IEnumerable<(JsonToken Token, object? Value, YamlNode Node)> Tokens(YamlNode node)
     {
         switch (node)
         {
@@ -62,32 +62,18 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
                 break;
             case YamlMapping mapping:
                 yield return (JsonToken.StartObject, null, node);
-                foreach (var (key, value) in isHosts ? WithoutAlikeHosts(mapping) : mapping.Entries)
+                foreach (var (key, value) in mapping.Entries)
                 {
                     _mappings.TryAdd(key, mapping);
                     yield return (JsonToken.PropertyName, key.Text, key);
                     _keys[value] = key;
-                    foreach (var token in Tokens(value, key.Text == "hosts"))
+                    foreach (var token in Tokens(value))
                         yield return token;
                 }
 
                 yield return (JsonToken.EndObject, null, node);
                 break;
         }
-    }
-
-    /// <summary>
-    /// Keeps only the first of the hosts that have nothing but an address. The schema accepts any name and any string
-    /// there, so validating the others would only take time.
-    /// </summary>
-    private static ImmutableArray<YamlEntry> WithoutAlikeHosts(YamlMapping hosts)
-    {
-        var first = hosts.Entries.FirstOrDefault(HasOnlyAddress);
-        return hosts.Entries.RemoveAll(host => host != first && HasOnlyAddress(host));
-
-        static bool HasOnlyAddress(YamlEntry host) =>
-            host.Value is YamlMapping { Entries: [{ Key.Text: "address", Value: YamlScalar address }] }
-            && CoreSchema.Resolve(address).Kind == ScalarKind.String;
     }
 
     private static (JsonToken Token, object? Value, YamlNode Node) Token(YamlScalar scalar)

@@ -248,12 +248,17 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
     private void AddNamesInKeys()
     {
         var domains = datacenter.Agents.IsEmpty ? ["consul"] : DnsService.DomainsOf(datacenter.Agents[0]);
+        // Many keys can name one file, and then share its text.
+        var namesByText = new Dictionary<string, List<(LookupTarget, int?)>>(ReferenceEqualityComparer.Instance);
         foreach (var pair in topology.KvPairs.Where(pair => pair.Datacenter == datacenter.Name))
         {
             var user = new ConsulUser(UserKind.Key, pair.Key);
-            foreach (var (target, port) in domains.SelectMany(domain => FindNames(pair.Value, "." + domain)).Distinct())
+            foreach (var (target, port) in namesByText.GetOrAdd(pair.Value, ListNames))
                 Add(new Lookup(LookupKind.KeyValue, user, datacenter.Name, target, pair.Span) { Port = port });
         }
+
+        List<(LookupTarget, int?)> ListNames(string text) =>
+            [.. domains.SelectMany(domain => FindNames(text, "." + domain)).Distinct()];
     }
 
     private IEnumerable<(LookupTarget Target, int? Port)> FindNames(string text, string suffix)

@@ -16,6 +16,7 @@ public sealed class LookupResolver(Topology topology, params ImmutableArray<Topo
 
     private static readonly StringComparer IgnoreCase = StringComparer.OrdinalIgnoreCase;
 
+    private readonly Dictionary<string, TagIndex> _tags = [];
     private readonly Dictionary<(LookupTarget, string, Authorizer?), LookupResult> _answers = [];
     private readonly Dictionary<string, MeshEntries> _entries = [];
 
@@ -151,7 +152,7 @@ public sealed class LookupResolver(Topology topology, params ImmutableArray<Topo
     {
         var names = selector.Services;
         var candidates = names.IsEmpty
-            ? Catalog.ListServices(datacenter).SelectMany(instances => instances)
+            ? _tags.GetOrAdd(datacenter, IndexServices).ListCandidates(selector)
             : names.Items.Distinct(IgnoreCase).SelectMany(name => Catalog.Find(datacenter, name));
         var matches = candidates.Where(IsRegistered).ToLookup(selector.Selects);
         if (matches.Contains(true))
@@ -159,6 +160,8 @@ public sealed class LookupResolver(Topology topology, params ImmutableArray<Topo
         var certainOutcome = names.IsEmpty ? Outcome.UndeclaredService : Outcome.NoMatch;
         var isInDoubt = matches.Contains(null) || Catalog.MayHaveUndeclaredMatch(datacenter, selector);
         return new LookupResult(isInDoubt ? Outcome.OutsideInventory : certainOutcome, DescribeMiss());
+
+        TagIndex IndexServices(string name) => new(Catalog.ListServices(name).SelectMany(instances => instances));
 
         string DescribeMiss()
         {

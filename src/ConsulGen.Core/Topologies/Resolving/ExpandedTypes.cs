@@ -41,7 +41,7 @@ public sealed class ExpandedTypes(FindingBag findings)
     {
         if (key.Type == "list<string>")
             return FitStrings(declared, expanded);
-        if (AgentKeys.PrefixOf(key) is not { } prefix)
+        if (key.ChildPrefix is not { } prefix)
             return expanded;
         return EachItem(declared, expanded, FitBlock);
 
@@ -57,7 +57,7 @@ public sealed class ExpandedTypes(FindingBag findings)
         {
             "map<string,string>" => expanded.Select(FitString),
             "map<string,list<string>>" => expanded.Select(FitStringList),
-            "object" or "object<service>" or "object<check>" => Fit(declared, expanded, AgentKeys.PrefixOf(key) ?? ""),
+            "object" or "object<service>" or "object<check>" => Fit(declared, expanded, key.ChildPrefix ?? ""),
             _ => expanded,
         };
 
@@ -77,7 +77,7 @@ public sealed class ExpandedTypes(FindingBag findings)
     /// <param name="inner">The key of a value in it.</param>
     private Value FitWhole(Value value, AgentKey key, SourceSpan place, string? inner = null)
     {
-        if (AgentKeys.PrefixOf(key) is not { } prefix || AgentKeys.Instance.GetChildren(prefix).IsEmpty)
+        if (key.ChildPrefix is not { } prefix || key.Children.IsEmpty)
             return FitType(value, key.Type, place, inner);
         var wantsList = ListType.IsList(key.Type);
         return value switch

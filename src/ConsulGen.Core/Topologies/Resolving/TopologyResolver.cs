@@ -12,11 +12,8 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 public sealed class TopologyResolver
 {
-    /// <summary>
-    /// With fewer hosts, starting a second thread takes longer than resolving them. With 10,000 hosts, it saves a tenth
-    /// of an unchanged build.
-    /// </summary>
-    private const int MinHostsForTwoThreads = 1000;
+    /// <summary>With fewer hosts, starting a second thread takes longer than resolving them.</summary>
+    private const int MinHostsForTwoThreads = 100;
 
     private readonly Inventory _inventory;
     private readonly FindingBag _findings;

@@ -1,4 +1,3 @@
-using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
@@ -6,9 +5,9 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class PlaintextSecret : LintRule
+internal sealed class PlaintextSecret : DeclaredKeyRule
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckRest(Topology topology, Report report)
     {
         foreach (var secret in topology.Secrets.Values.Where(s => s.Source == SecretSource.Literal))
             report(
@@ -23,24 +22,19 @@ internal sealed class PlaintextSecret : LintRule
                 "The name of this key suggests a secret, but its value would be in the generated files and in Git.",
                 "Remove the key, and write it with `consul kv put`. A deployment leaves such keys alone."
             );
-        AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
-        {
-            CheckAgentKey(visit, report);
-            return true;
-        });
         // Hosts share the map of their level, which is checked once.
         var overrides = ListOverrides(topology).Where(setting => !setting.Map.IsEmpty);
         foreach (var (key, map) in overrides.DistinctBy(setting => setting.Map, ReferenceEqualityComparer.Instance))
             CheckFreeForm(map, hasSecretName: false, key, report);
     }
 
-    private static void CheckAgentKey(AgentKeyWalk.Visit visit, Report report)
+    protected override bool CheckKey(in AgentKeyWalk.Visit visit, Topology topology, Report report)
     {
         var value = visit.Entry.Value;
         if (visit.Key is not { } key)
         {
             CheckFreeForm(value, SecretNames.IsName(visit.Entry.Key), visit.Name, report);
-            return;
+            return true;
         }
 
         var isPlainSecret = key.IsSecret && value is ScalarValue { Kind: not ScalarKind.Null, Text.Length: > 0 };
@@ -52,8 +46,9 @@ internal sealed class PlaintextSecret : LintRule
                     + $"`secrets`. Put the value into this environment variable when you run `consulgen secrets`."
             );
         // If Consul defines the keys below this one, the walk visits them too.
-        if (!isPlainSecret && AgentKeys.Instance.In(key).IsEmpty)
+        if (!isPlainSecret && key.Children.IsEmpty)
             CheckFreeForm(value, hasSecretName: false, visit.Name, report);
+        return true;
     }
 
     private static IEnumerable<(string Key, MapValue Map)> ListOverrides(Topology topology) =>

@@ -9,11 +9,12 @@ internal sealed class PlaintextSecretInKey : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var pair in topology.KvPairs.DistinctBy(pair => (pair.Span, pair.Value)))
+        // Many keys can name one file, and then share its text.
+        var linesByText = new Dictionary<string, List<int>>(ReferenceEqualityComparer.Instance);
+        var pairs = topology.KvPairs.Where(pair => FindLines(pair.Value).Count > 0);
+        foreach (var pair in pairs.DistinctBy(pair => (pair.Span, pair.Value)))
         {
-            var lines = DocumentSecret.Find(pair.Value).Select(secret => secret.Line).ToList();
-            if (lines.Count == 0)
-                continue;
+            var lines = FindLines(pair.Value);
             var document = pair.File is { } file ? $"`{Path.GetFileName(file.Location)}`" : "this key's value";
             var place = (lines.Count == 1 ? "line " : "lines ") + string.Join(", ", lines).Truncate();
             report(
@@ -25,5 +26,8 @@ internal sealed class PlaintextSecretInKey : LintRule
                     + "`# consulgen:ignore plaintext-secret-in-key REASON` here."
             );
         }
+
+        List<int> FindLines(string text) =>
+            linesByText.GetOrAdd(text, _ => [.. DocumentSecret.Find(text).Select(secret => secret.Line)]);
     }
 }

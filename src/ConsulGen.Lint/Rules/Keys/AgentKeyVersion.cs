@@ -1,20 +1,12 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class AgentKeyVersion : LintRule
+internal sealed class AgentKeyVersion : DeclaredKeyRule
 {
-    public override void Check(Topology topology, Report report)
-    {
-        var renames = KeyRenames.Find(topology);
-        AgentKeyWalk.WalkDeclared(topology.Agents, visit => Check(visit, renames, report));
-    }
-
-    /// <returns>Whether to check the keys below this one.</returns>
-    private static bool Check(AgentKeyWalk.Visit visit, IReadOnlyDictionary<SourceSpan, Fix> renames, Report report)
+    protected override bool CheckKey(in AgentKeyWalk.Visit visit, Topology topology, Report report)
     {
         if (visit.Key is not { } key)
             return false;
@@ -31,7 +23,7 @@ internal sealed class AgentKeyVersion : LintRule
                 $"Consul {visit.Version} refuses to start, because `{visit.Name}` needs Consul "
                     + $"{key.Since.FirstAfter(visit.Version)}.",
                 OlderSpelling(key, visit.Entry.Value, visit.Version),
-                renames.GetValueOrDefault(visit.Entry.KeySpan)
+                KeyRenames.FindFix(visit.Entry.KeySpan, topology)
             );
         else
             report(

@@ -6,13 +6,9 @@ namespace ConsulGen.Lint;
 /// <remarks>
 /// Consul accepts the keys of checks in any case, and its API's names for them (agent/structs/check_definition.go).
 /// </remarks>
-internal sealed class CheckKeySpelling : LintRule
+internal sealed class CheckKeySpelling : DeclaredKeyRule
 {
-    public override void Check(Topology topology, Report report) =>
-        AgentKeyWalk.WalkDeclared(topology.Agents, visit => CheckKey(visit, report));
-
-    /// <returns>Whether to check the keys below this one.</returns>
-    private static bool CheckKey(AgentKeyWalk.Visit visit, Report report)
+    protected override bool CheckKey(in AgentKeyWalk.Visit visit, Topology topology, Report report)
     {
         if (visit.Key is not null)
             return true;

@@ -1,17 +1,10 @@
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class DeprecatedAgentKey : LintRule
+internal sealed class DeprecatedAgentKey : DeclaredKeyRule
 {
-    public override void Check(Topology topology, Report report)
-    {
-        var renames = KeyRenames.Find(topology);
-        AgentKeyWalk.WalkDeclared(topology.Agents, visit => Check(visit, renames, report));
-    }
-
-    private static bool Check(AgentKeyWalk.Visit visit, IReadOnlyDictionary<SourceSpan, Fix> renames, Report report)
+    protected override bool CheckKey(in AgentKeyWalk.Visit visit, Topology topology, Report report)
     {
         if (visit.Key is not { } key)
             return false;
@@ -23,7 +16,7 @@ internal sealed class DeprecatedAgentKey : LintRule
             $"`{visit.Name}` is deprecated since Consul {key.Deprecated ?? since}. Consul {visit.Version} logs a "
                 + $"warning at each start.",
             key.ReplacementFor(visit.Version)?.Advice ?? "Remove it. It has no effect.",
-            renames.GetValueOrDefault(visit.Entry.KeySpan)
+            KeyRenames.FindFix(visit.Entry.KeySpan, topology)
         );
         return true;
     }

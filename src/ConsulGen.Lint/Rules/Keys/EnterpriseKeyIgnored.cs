@@ -3,13 +3,9 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class EnterpriseKeyIgnored : LintRule
+internal sealed class EnterpriseKeyIgnored : DeclaredKeyRule
 {
-    public override void Check(Topology topology, Report report) =>
-        AgentKeyWalk.WalkDeclared(topology.Agents, visit => Check(visit, report));
-
-    /// <returns>False to skip the keys below this one.</returns>
-    private static bool Check(AgentKeyWalk.Visit visit, Report report)
+    protected override bool CheckKey(in AgentKeyWalk.Visit visit, Topology topology, Report report)
     {
         if (visit.Key is not { } key || !key.IsKnownTo(visit.Version) || key.IsRefusedByCommunity)
             return false;

@@ -3,13 +3,9 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class EnterpriseKeyRefused : LintRule
+internal sealed class EnterpriseKeyRefused : DeclaredKeyRule
 {
-    public override void Check(Topology topology, Report report) =>
-        AgentKeyWalk.WalkDeclared(topology.Agents, visit => CheckKey(visit, report));
-
-    /// <returns>Whether to check the keys below this one.</returns>
-    private static bool CheckKey(AgentKeyWalk.Visit visit, Report report)
+    protected override bool CheckKey(in AgentKeyWalk.Visit visit, Topology topology, Report report)
     {
         if (visit.Key is not { } key || visit.Version.IsEnterprise || !key.IsKnownTo(visit.Version))
             return false;

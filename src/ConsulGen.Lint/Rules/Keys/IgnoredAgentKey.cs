@@ -3,7 +3,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class IgnoredAgentKey : LintRule
+internal sealed class IgnoredAgentKey : DeclaredKeyRule
 {
     /// <summary>Keys that have an effect only together with another one (logging/logger.go).</summary>
     private static readonly (string Key, string Required)[] Dependent =
@@ -14,9 +14,8 @@ internal sealed class IgnoredAgentKey : LintRule
         ("syslog_facility", "enable_syslog"),
     ];
 
-    public override void Check(Topology topology, Report report)
+    protected override void CheckRest(Topology topology, Report report)
     {
-        AgentKeyWalk.WalkDeclared(topology.Agents, visit => Check(visit, report));
         foreach (var agent in topology.DistinctConfigs.Where(a => a.IsManaged))
             foreach (var (key, required) in Dependent)
             {
@@ -32,8 +31,7 @@ internal sealed class IgnoredAgentKey : LintRule
             }
     }
 
-    /// <returns>False to skip the keys below this one.</returns>
-    private static bool Check(AgentKeyWalk.Visit visit, Report report)
+    protected override bool CheckKey(in AgentKeyWalk.Visit visit, Topology topology, Report report)
     {
         if (visit.Key is not { } key || !key.IsKnownTo(visit.Version) || key.IsRefusedByCommunity)
             return false;

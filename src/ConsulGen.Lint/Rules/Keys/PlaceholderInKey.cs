@@ -1,13 +1,12 @@
-using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class PlaceholderInKey : LintRule
+internal sealed class PlaceholderInKey : DeclaredKeyRule
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckRest(Topology topology, Report report)
     {
         var services = new HashSet<MapValue>(ReferenceEqualityComparer.Instance);
         foreach (var agent in topology.Agents)
@@ -17,17 +16,18 @@ internal sealed class PlaceholderInKey : LintRule
                     "Use a fixed key for the service, and put the `${…}` placeholder into its `name` or `id`.",
                     report
                 );
+    }
+
+    protected override bool CheckKey(in AgentKeyWalk.Visit visit, Topology topology, Report report)
+    {
         // If Consul defines the keys, unknown-agent-key reports them.
-        AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
-        {
-            if (visit.Key is not { } key)
-                return false;
-            if (visit.Entry.Value is MapValue map && key.Type == "map<string,object>")
-                ReportKeys(map, LiteralKeyHelp, report);
-            else if (AgentKeys.Instance.In(key).IsEmpty)
-                ReportAllKeys(visit.Entry.Value, report);
-            return true;
-        });
+        if (visit.Key is not { } key)
+            return false;
+        if (visit.Entry.Value is MapValue map && key.Type == "map<string,object>")
+            ReportKeys(map, LiteralKeyHelp, report);
+        else if (key.Children.IsEmpty)
+            ReportAllKeys(visit.Entry.Value, report);
+        return true;
     }
 
     private const string LiteralKeyHelp =
@@ -35,6 +35,8 @@ internal sealed class PlaceholderInKey : LintRule
 
     private static void ReportAllKeys(Value value, Report report)
     {
+        if (value is ScalarValue)
+            return;
         if (value is MapValue map)
             ReportKeys(map, LiteralKeyHelp, report);
         foreach (var inner in (value as MapValue)?.Entries.Select(e => e.Value) ?? value.ListItems<Value>())

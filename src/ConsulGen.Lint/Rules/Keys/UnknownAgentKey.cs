@@ -6,18 +6,11 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class UnknownAgentKey : LintRule
+internal sealed class UnknownAgentKey : DeclaredKeyRule
 {
     private const string Remove = "Remove it.";
 
-    public override void Check(Topology topology, Report report)
-    {
-        foreach (var agents in topology.Agents.GroupBy(agent => agent.Version.IsNewerThanKnown))
-            AgentKeyWalk.WalkDeclared(agents, visit => Check(visit, isNewerConsul: agents.Key, report));
-    }
-
-    /// <returns>Whether to check the keys below this one.</returns>
-    private static bool Check(AgentKeyWalk.Visit visit, bool isNewerConsul, Report report)
+    protected override bool CheckKey(in AgentKeyWalk.Visit visit, Topology topology, Report report)
     {
         if (visit.Key is not null)
             return true;
@@ -26,6 +19,12 @@ internal sealed class UnknownAgentKey : LintRule
             return false;
         if (AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not null)
             return false;
+        ReportKey(visit, report);
+        return false;
+    }
+
+    private static void ReportKey(AgentKeyWalk.Visit visit, Report report)
+    {
         var names = AgentKeys.Instance.GetChildren(visit.Prefix).Select(k => k.Name);
         var respelled = names.FirstOrDefault(name => HasSameLetters(name, visit.Entry.Key));
         var close = respelled ?? Suggestion.For(visit.Entry.Key, names);
@@ -41,7 +40,6 @@ internal sealed class UnknownAgentKey : LintRule
             );
         else
             ReportUnknown();
-        return false;
 
         void ReportUnknown()
         {
@@ -58,7 +56,7 @@ internal sealed class UnknownAgentKey : LintRule
             }
 
             var fix = isSure ? visit.Rename(close!) : null;
-            report(visit.Entry.KeySpan, message, help, fix, mayBeNew: isNewerConsul && !isTypo);
+            report(visit.Entry.KeySpan, message, help, fix, mayBeNew: visit.IsNewerConsul && !isTypo);
         }
     }
 

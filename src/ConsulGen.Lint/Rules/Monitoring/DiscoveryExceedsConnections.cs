@@ -13,9 +13,10 @@ internal sealed class DiscoveryExceedsConnections : LintRule
         {
             var queries =
                 from searched in Connections.ListDiscoveredThrough(datacenter, topology)
+                let instances = new TagIndex(topology.Effects.Catalog.ListInstances(searched.Name))
                 from job in monitoring.Jobs
                 where job.Searches(searched)
-                select CountQueries(job.Selector, topology.Effects.Catalog.ListInstances(searched.Name));
+                select CountQueries(job.Selector, instances);
             var needed = queries.Sum();
             var exceeded = Connections
                 .Find(datacenter, monitoring, ConnectionPurpose.Discovery)
@@ -35,9 +36,12 @@ internal sealed class DiscoveryExceedsConnections : LintRule
     }
 
     /// <summary>One blocking query for each selected service, even if the job drops it, and one for the list.</summary>
-    private static int CountQueries(ServiceSelector selector, IEnumerable<ServiceInstance> instances)
+    private static int CountQueries(ServiceSelector selector, TagIndex instances)
     {
-        var selected = instances.Where(instance => selector.Selects(instance) is true).DistinctBy(i => i.Name);
+        var selected = instances
+            .ListCandidates(selector)
+            .Where(instance => selector.Selects(instance) is true)
+            .DistinctBy(instance => instance.Name);
         var services = selector.Services.IsEmpty ? selected.Count() : selector.Services.Items.Length;
         return services + (selector.ReadsServiceList ? 1 : 0);
     }

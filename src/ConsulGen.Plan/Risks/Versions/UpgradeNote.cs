@@ -304,7 +304,7 @@ public sealed record UpgradeNote(
     public static ImmutableArray<AgentKey> KeysOf(Datacenter datacenter)
     {
         var keys = new SortedDictionary<string, AgentKey>(StringComparer.Ordinal);
-        AgentKeyWalk.WalkDeclared(datacenter.Agents, visit =>
+        AgentKeyWalk.WalkDeclared(datacenter.Agents, (in visit) =>
         {
             if (visit.Key is { } key)
                 keys.TryAdd(key.Path, key);
