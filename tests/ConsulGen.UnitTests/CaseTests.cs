@@ -90,7 +90,7 @@ public class CaseTests
     [Fact]
     public void each_emit_case_has_a_snapshot_and_each_snapshot_a_case()
     {
-        var withoutSnapshot = Cases.All("emit").Where(name => !new EmitCase(name).Snapshots.Any()).ToList();
+        var withoutSnapshot = Cases.All("emit").Where(name => !EmitCase.Load(name).Snapshots.Any()).ToList();
         var expected = ListEmitSnapshots().Select(snapshot => snapshot + ".verified.txt");
         var withoutCase = ListEmitSnapshotFiles().Select(Path.GetFileName).Except(expected).ToList();
 
@@ -156,7 +156,7 @@ public class CaseTests
     }
 
     private static IEnumerable<string> ListEmitSnapshots() =>
-        Cases.All("emit").SelectMany(name => new EmitCase(name).Snapshots);
+        Cases.All("emit").SelectMany(name => EmitCase.Load(name).Snapshots);
 
     private static string[] ListEmitSnapshotFiles() =>
         Directory.GetFiles(Path.Join(Cases.DirectoryPath, "emit"), "*.verified.txt");
@@ -174,5 +174,5 @@ public class CaseTests
         ];
 
     private static List<ShownFile> SelectFiles(string snapshot) =>
-        new EmitCase(snapshot.Split('.')[0]).SelectFiles(snapshot);
+        EmitCase.Load(snapshot.Split('.')[0]).SelectFiles(snapshot);
 }

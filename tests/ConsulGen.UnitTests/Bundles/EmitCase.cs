@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace ConsulGen.Tests;
 
 /// <summary>An inventory in <c>Cases/emit</c>, and the parts of its bundle that its snapshots show.</summary>
@@ -11,11 +13,15 @@ internal sealed class EmitCase
     /// <summary>For all cases without a <c>name</c>, so that it isn't a difference between their files.</summary>
     private const string ClusterName = "demo";
 
+    private static readonly ConcurrentDictionary<string, Lazy<EmitCase>> Loaded = [];
+
     private readonly string _inventory;
+    private readonly Lazy<List<BundleFile>> _bundle;
     private readonly ILookup<string, FileSelector> _selectorsBySnapshot;
 
-    public EmitCase(string name)
+    private EmitCase(string name)
     {
+        _bundle = new(Build);
         _inventory = Cases.Inventory("emit", name);
         var selectors =
             from comment in Regex.Matches(_inventory, "^# snapshot( [a-z0-9-]+)?: (.+)$", RegexOptions.Multiline)
@@ -27,17 +33,16 @@ internal sealed class EmitCase
     /// <summary>The names of its snapshots, such as <c>ipv6.firewall</c>.</summary>
     public IEnumerable<string> Snapshots => _selectorsBySnapshot.Select(selectors => selectors.Key);
 
-    /// <summary>
-    /// Builds the vendored bundle, and returns what one snapshot shows of it. The test fails if the inventory has a
-    /// finding, or if a selector matches nothing. A comment <c># output: DIRECTORY</c> stands for <c>--output</c>.
-    /// </summary>
+    /// <summary>The vendored bundle. The test fails if the inventory has a finding.</summary>
+    public List<BundleFile> Files => _bundle.Value;
+
+    /// <summary>Returns the same object for each name, so that all tests share its bundle.</summary>
+    public static EmitCase Load(string name) => Loaded.GetOrAdd(name, _ => new(() => new(name))).Value;
+
+    /// <summary>Returns what one snapshot shows of the bundle. The test fails if a selector matches nothing.</summary>
     public List<ShownFile> SelectFiles(string snapshot)
     {
-        var compilation = Inputs.Compile(_inventory, ClusterName);
-        Assert.Empty(compilation.Findings.Select(Inputs.Show));
-        var output = Regex.Match(_inventory, "^# output: (.+)$", RegexOptions.Multiline).Groups[1];
-        List<BundleFile> bundle = [.. Inputs.Built(compilation, true, output.Success ? output.Value : null).Files];
-
+        var bundle = Files;
         var unused = _selectorsBySnapshot[snapshot].ToList();
         List<ShownFile> shown = [];
         foreach (var file in bundle)
@@ -54,6 +59,15 @@ internal sealed class EmitCase
 
         Assert.True(unused.Count == 0, $"{snapshot}: nothing in the bundle matches {string.Join(' ', unused)}");
         return shown;
+    }
+
+    /// <summary>A comment <c># output: DIRECTORY</c> stands for <c>--output</c>.</summary>
+    private List<BundleFile> Build()
+    {
+        var compilation = Inputs.Compile(_inventory, ClusterName);
+        Assert.Empty(compilation.Findings.Select(Inputs.Show));
+        var output = Regex.Match(_inventory, "^# output: (.+)$", RegexOptions.Multiline).Groups[1];
+        return [.. Inputs.Built(compilation, true, output.Success ? output.Value : null).Files];
     }
 }
 

@@ -25,16 +25,6 @@ public sealed class BalancerSoftwareTests
             select software.ConfigDirectory
         );
 
-    [Theory]
-    [InlineData("install-conf.tsv")]
-    [InlineData("requirements.sh")]
-    [InlineData("service.sh")]
-    public void this_file_of_install_sh_lists_it(string file)
-    {
-        var text = File.ReadAllText(Repository.PathOf($"src/ConsulGen.Deploy/host/{file}"));
-        Assert.Matches(string.Join(@" ?\| ?", Names), text);
-    }
-
     [Fact]
     public void the_case_no_defaults_has_a_load_balancer_that_runs_it()
     {

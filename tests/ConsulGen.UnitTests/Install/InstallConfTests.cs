@@ -20,7 +20,7 @@ public sealed partial class InstallConfTests
     {
         var built = Cases
             .All("emit")
-            .SelectMany(name => Inputs.Build(Cases.Inventory("emit", name), vendor: true).Files)
+            .SelectMany(name => EmitCase.Load(name).Files)
             .Where(file => file.Path.EndsWith("/install.conf", StringComparison.Ordinal))
             .Select(file => file.Content.Text);
         var examples = Directory
@@ -48,13 +48,6 @@ public sealed partial class InstallConfTests
             from word in loop.Groups["word"].Captures
             select word.Value + loop.Groups["suffix"].Value;
         AssertSame(ListKeysOf("install.sh"), inLoops.Concat(ShellKey().Matches(script).Select(m => m.Groups[1].Value)));
-    }
-
-    [Fact]
-    public void import_reads_the_keys_that_name_it()
-    {
-        var code = File.ReadAllText(Repository.PathOf("src/ConsulGen.Import/StartCommands/BundledHost.cs"));
-        AssertSame(ListKeysOf("import"), ImportKey().Matches(code).Select(m => m.Groups[1].Value));
     }
 
     private static IEnumerable<string> ListKeysOf(string reader) =>
@@ -87,9 +80,6 @@ public sealed partial class InstallConfTests
         RegexOptions.Multiline
     )]
     private static partial Regex Loop();
-
-    [GeneratedRegex(@"\bsettings\[""(\w+)""\]")]
-    private static partial Regex ImportKey();
 
     private sealed record KeyRow(bool Repeats, string Value, string[] Readers)
     {

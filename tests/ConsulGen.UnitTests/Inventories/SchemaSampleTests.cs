@@ -8,7 +8,7 @@ namespace ConsulGen.Tests.Inventories;
 public class SchemaSampleTests
 {
     private const string Host = """
-        { address: 10.0.0.1, zone: a, ports: { http: 8500 }, consul: { version: 1.22.7 }, firewall: nftables,
+        { address: 10.0.0.1, zone: a, managed: true, consul: { version: 1.22.7 }, firewall: nftables,
           environment: { A: b }, agent: { node_meta: { rack: a }, ports: { dns: 53 }, retry_interval: 5s },
           services: { web: { port: 80, tags: [a, b], checks: [{ tcp: "a:1", interval: 5s }] } } }
         """;
@@ -55,7 +55,7 @@ public class SchemaSampleTests
     private static YamlNode Parse(IEnumerable<string> hosts)
     {
         var entries = string.Join(", ", hosts.Select((host, i) => $"h{i}: {host.ReplaceLineEndings(" ")}"));
-        var text = $"{{ datacenters: {{ dc1: {{ clients: {{ hosts: {{ {entries} }} }} }} }} }}";
+        var text = $"{{ consul: {{ version: 1.22.7 }}, datacenters: {{ dc1: {{ clients: {{ hosts: {{ {entries} }} }} }} }} }}";
         return YamlReader.Read(new SourceText("inventory.yml", text), new FindingBag())!;
     }
 }

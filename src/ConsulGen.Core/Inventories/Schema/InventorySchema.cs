@@ -84,6 +84,7 @@ public sealed class InventorySchema
 
     private JsonSchema Definition(string name) => _read.GetOrAdd(name, _ => Read(_definitions.GetProperty(name)));
 
+    /// <remarks><see cref="SchemaSample"/> must know each keyword that reads a value.</remarks>
     private void ReadKeyword(string keyword, JsonElement value, JsonSchema schema)
     {
         switch (keyword)
