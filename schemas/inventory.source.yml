@@ -1647,7 +1647,7 @@ definitions:
             services:
               description: >-
                 The names of the services to scrape. `[]` selects all services except sidecars. It also skips the
-                service `consul`, unless your relabel rules give that another port.
+                service `consul` and Nomad's ports for RPC and gossip, unless your relabel rules set another port.
               type: [array, "null"]
               items:
                 type: string

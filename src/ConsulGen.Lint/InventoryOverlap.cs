@@ -11,6 +11,17 @@ public static class InventoryOverlap
 {
     private const string Rule = "inventories-overlap";
 
+    private const string Wan = "serf_wan";
+
+    /// <summary>The keys that list agents to join, with the port that they use.</summary>
+    private static readonly (string Key, string Port)[] JoinLists =
+    [
+        ("retry_join", "serf_lan"),
+        ("start_join", "serf_lan"),
+        ("retry_join_wan", Wan),
+        ("start_join_wan", Wan),
+    ];
+
     /// <summary>The pairs of agents with the same address and gossip port. Pools have no address.</summary>
     public static IEnumerable<(Agent Own, Agent Other)> Find(Topology own, Topology other) =>
         from agent in own.Agents
@@ -40,36 +51,56 @@ public static class InventoryOverlap
                     "Correct the address. If both agents run on one machine, give one of them a `port_offset`."
                 );
         foreach (var other in others.Where(other => !Find(topology, other).Any()))
-            foreach (var (server, entry) in FindJoins(topology, other).Take(1))
+            foreach (var (agent, key, entry) in FindJoins(topology, other).Take(1))
                 findings.Add(
                     Rule,
-                    server.SpanOf(entry),
-                    $"The servers of {server.Datacenter} and those in the inventory {other.Name} form one cluster. "
-                        + $"`{entry.Text.Truncate()}` finds both, and no gossip key keeps them apart.",
-                    "Give each inventory its own `retry_join`, such as a tag with `${name}`, and its own gossip key."
+                    agent.SpanOf(entry),
+                    $"{agent.Name} joins the servers of the inventory {other.Name}, which also has a datacenter "
+                        + $"{agent.Datacenter}. `{entry.Text.Truncate()}` finds them, and no gossip key keeps the "
+                        + "clusters apart.",
+                    $"Give each inventory its own `{key}`, such as a tag with `${{name}}`, and its own gossip key."
                 );
     }
 
-    /// <summary>The items of <c>retry_join</c> with which servers find another inventory's servers.</summary>
-    /// <remarks>An inventory with only clients joins another one on purpose.</remarks>
-    private static IEnumerable<(Agent Server, ScalarValue Entry)> FindJoins(Topology own, Topology other) =>
-        from datacenter in own.Datacenters
-        join twin in other.Datacenters on datacenter.Name equals twin.Name
-        from server in datacenter.Servers.Where(server => server.IsManaged).Take(1)
-        from peer in twin.Servers.Where(peer => peer.IsManaged && HaveSameKey(server, peer))
-        from entry in server.RetryJoin.ListItems<ScalarValue>()
-        where Finds(entry, peer)
-        select (server, entry);
+    /// <summary>The items of join lists with which agents find another inventory's servers.</summary>
+    /// <remarks>An inventory with only clients, or with other datacenters, joins another one on purpose.</remarks>
+    private static IEnumerable<(Agent Agent, string Key, ScalarValue Entry)> FindJoins(Topology own, Topology other) =>
+        from datacenter in own.Datacenters.Where(HasOwnServers)
+        join twin in other.Datacenters.Where(HasOwnServers) on datacenter.Name equals twin.Name
+        from list in JoinLists
+        let peers = list.Port == Wan ? other.Datacenters.SelectMany(d => d.Servers) : twin.Servers
+        from peer in peers.Where(peer => peer.IsManaged)
+        let targets = ListTargets(peer, list.Port)
+        from agent in list.Port == Wan ? datacenter.Servers : datacenter.Agents
+        where agent.IsManaged && HaveSameKey(agent, peer)
+        from entry in agent.Config[list.Key].ListItems<ScalarValue>()
+        where ParseTarget(entry, agent, list.Port) is { } target && targets.Contains(target)
+        select (agent, list.Key, entry);
 
-    private static bool Finds(ScalarValue entry, Agent peer)
+    private static bool HasOwnServers(Datacenter datacenter) => datacenter.Servers.Any(server => server.IsManaged);
+
+    /// <summary>What finds a server's cluster: its address, and the names and cloud queries that it joins.</summary>
+    private static HashSet<JoinEntry> ListTargets(Agent server, string port) =>
+        [
+            new(port == Wan ? server.WanAddress ?? server.Address : server.Address, server.Ports[port].Number),
+            .. from list in JoinLists
+            where list.Port == port
+            from entry in server.Config[list.Key].ListItems<ScalarValue>()
+            let target = ParseTarget(entry, server, port)
+            where target is { } found && !Address.IsIP(found.Host)
+            select target.GetValueOrDefault(),
+        ];
+
+    /// <summary>An item in one spelling, with its port. Null if its meaning depends on the host.</summary>
+    private static JoinEntry? ParseTarget(ScalarValue entry, Agent agent, string port)
     {
         var join = JoinEntry.Parse(entry);
         if (join is { IsLoopback: true } || entry.Text.Contains("{{", StringComparison.Ordinal))
-            return false;
-        // Both use one query of a cloud, or one DNS name.
-        if (join is not { Host: var host } || !Address.IsIP(host))
-            return peer.RetryJoin?.Texts().Contains(entry.Text) is true;
-        return host == peer.Address && (join.Value.Port ?? peer.Ports.SerfLan.Number) == peer.Ports.SerfLan.Number;
+            return null;
+        // The words of a cloud query can have any order.
+        var words = entry.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal);
+        var host = join?.Host.TrimEnd('.').ToLowerInvariant() ?? string.Join(' ', words);
+        return new JoinEntry(host, join?.Port ?? agent.Ports[port].Number);
     }
 
     /// <summary>A file on the hosts can have another key in each cluster.</summary>

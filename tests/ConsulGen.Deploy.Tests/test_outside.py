@@ -1,11 +1,17 @@
 """What Consul, a proxy before it, and a mirror really answer."""
 
 import http.client
+import http.server
+import os
+import tempfile
+import threading
 import unittest
 from typing import Any
 from unittest import mock
 
-from consulgen_deploy.hosts import fetch, relay_http
+from consulgen_deploy.hosts import binaries, fetch, relay_http
+from consulgen_deploy.model.errors import DeployError
+from consulgen_deploy.model.options import Options
 from consulgen_deploy.objects.keys import group_by_prefix
 
 LIMITED = "rate limit exceeded, try again later"
@@ -47,8 +53,43 @@ class KeyPrefixes(unittest.TestCase):
         self.assertEqual([name for prefix in groups for name in groups[prefix] if name.startswith(prefix)], names)
 
 
+class MirrorHandler(http.server.BaseHTTPRequestHandler):
+    """Redirects /to/URL to that URL. Other paths need the password a@b."""
+
+    def do_GET(self) -> None:
+        if self.path.startswith("/to/"):
+            self.send_response(302)
+            self.send_header("Location", self.path[len("/to/") :])
+        else:
+            self.send_response(200 if self.headers["Authorization"] == "Basic Y2k6YUBi" else 401)
+        self.end_headers()
+
+    def log_message(self, *_: Any) -> None:
+        pass
+
+
 class Mirror(unittest.TestCase):
-    def test_the_password_is_a_header_that_no_redirect_gets(self) -> None:
-        request = fetch.create_request("https://ci:a%40b@mirror.example.org:8443/consul")
-        self.assertEqual(request.full_url, "https://mirror.example.org:8443/consul")
-        self.assertEqual((request.headers, request.unredirected_hdrs), ({}, {"Authorization": "Basic Y2k6YUBi"}))
+    def start(self) -> str:
+        """Returns the address of a new mirror."""
+        server = http.server.HTTPServer(("127.0.0.1", 0), MirrorHandler)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return f"127.0.0.1:{server.server_port}"
+
+    @mock.patch.dict(os.environ, no_proxy="*")
+    def test_a_redirect_keeps_the_password_only_at_the_same_origin(self) -> None:
+        mirror, other = self.start(), self.start()
+        self.assertEqual(fetch.fetch(f"http://ci:a%40b@{mirror}/to/http://{mirror}/to//file"), b"")
+        with self.assertRaisesRegex(OSError, "401"):
+            fetch.fetch(f"http://ci:a%40b@{mirror}/to/http://{other}/file")
+
+    @mock.patch.dict(os.environ, no_proxy="*")
+    def test_an_error_names_the_login_but_not_the_password(self) -> None:
+        mirror = self.start()
+        for password, advice in [("hunter2", "401. Check the user and the password"), ("hunter/2", "valid URL.*%2F")]:
+            with tempfile.TemporaryDirectory() as cache, mock.patch.dict(os.environ, XDG_CACHE_HOME=cache):
+                options = mock.Mock(Options, mirror=f"http://ci:{password}@{mirror}")
+                with self.assertRaisesRegex(DeployError, advice) as caught:
+                    binaries.download("1.22.7", "amd64", "", options)
+                self.assertNotIn("hunter", str(caught.exception))

@@ -18,6 +18,11 @@ public sealed class NeighborTests
     private static string WithJobs(string jobs, string more = "") =>
         $"{Federated}prometheus: {{ address: 10.0.1.1, {more} jobs: {{ {jobs} }} }}";
 
+    private static string WithAgent(string keys) =>
+        Federated.Replace("agent: {", $"agent: {{ {keys},", StringComparison.Ordinal);
+
+    private static bool Reports(string keys, string rule) => Inputs.Findings(WithAgent(keys)).Any(f => f.Rule == rule);
+
     [Theory]
     [InlineData("", "dc1 dc2")]
     [InlineData(", datacenters: [dc2]", "dc2")]
@@ -36,13 +41,117 @@ public sealed class NeighborTests
 
     [Theory]
     [InlineData("consul: { services: [node] }", "scrape_agents: true,", "invalid-scrape-job")]
-    [InlineData("nomad: { services: [nomad], consul_labels: [node] }", "", "rpc-port-scraped")]
     [InlineData("nomad: { services: [nomad, nomad-client], tags: [http] }", "", "target-scraped-twice")]
+    [InlineData("web: { services: [node], datacenters: [] }", "", "missing-key")]
     public void a_job_that_goes_wrong_is_reported(string job, string more, string rule) =>
         Assert.Contains(Inputs.Findings(WithJobs(job, more)), finding => finding.Rule == rule);
 
     [Theory]
+    [InlineData("services: [nomad]", "", true)]
+    [InlineData("services: [nomad], tags: [rpc]", "", true)]
+    [InlineData("services: [nomad], tags: [http]", "", false)]
+    [InlineData("services: [nomad]", "{ target_label: team, replacement: ops }", true)]
+    [InlineData("services: [nomad]", "{ action: keep, source_labels: [__meta_consul_tags], regex: .*http.* }", false)]
+    [InlineData("services: [consul, node]", "{ action: drop, source_labels: [service], regex: consul }", false)]
+    [InlineData("services: [consul, node]", "{ action: drop, source_labels: [service], regex: node }", true)]
+    public void an_rpc_port_is_reported_if_the_job_keeps_it(string selection, string rule, bool isReported)
+    {
+        var findings = Inputs.Findings(WithJobs($"m: {{ {selection}, relabel_configs: [{rule}] }}"));
+        Assert.Equal(isReported, findings.Any(finding => finding.Rule == "rpc-port-scraped"));
+    }
+
+    [Theory]
+    [InlineData("tags: [metrics]", "hosts/dc1/mon1/rootfs/etc/consul.d/consul.hcl", "http_max_conns_per_client = 1000")]
+    [InlineData("services: []", "prometheus/consul.scrape.yml", "nomad;.*,(rpc|serf),.*")]
+    public void a_job_without_names_expects_undeclared_services(string selection, string file, string text) =>
+        Assert.Contains(text, Inputs.Build(WithJobs($"m: {{ {selection} }}")).Text(file), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(200, "nomad-client: {}", true)]
+    [InlineData(500, "nomad-client: {}", false)]
+    [InlineData(200, "", false)]
+    public void the_jobs_of_nomad_can_exceed_a_low_limit(int limit, string apps, bool isReported)
+    {
+        var yaml = WithAgent($"limits: {{ http_max_conns_per_client: {limit} }}")
+            + $"apps: {{ {apps} }}\nprometheus: {{ address: 10.0.1.1, jobs: {{ m: {{ services: [] }} }} }}";
+        Assert.Equal(isReported, Inputs.Findings(yaml).Any(finding => finding.Rule == "discovery-exceeds-connections"));
+    }
+
+    [Fact]
+    public void prometheus_without_an_agent_should_get_one()
+    {
+        var yaml = Federated + "prometheus: { address: 10.9.9.9, jobs: { m: { services: [node] } } }";
+        var finding = Inputs.Findings(yaml).Single(finding => finding.Rule == "scrape-unreachable-agent");
+        Assert.StartsWith("Add each Prometheus machine as a client", finding.Help, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("enabled: true, static: { jwks_url: 'http://vault.service.consul:8200/keys' }", true)]
+    [InlineData("enabled: true, static: { oidc_discovery_url: 'http://vault.service.consul/oidc' }", true)]
+    [InlineData("enabled: true, static: { oidc_discovery_url: 'http://vault.example.org/a.consul' }", false)]
+    [InlineData("enabled: false, static: { jwks_url: 'http://vault.service.consul:8200/keys' }", false)]
+    public void a_server_reads_the_keys_of_auto_config_at_its_start(string authorization, bool isReported) =>
+        Assert.Equal(
+            isReported,
+            Reports($"auto_config: {{ authorization: {{ {authorization} }} }}", "start-needs-consul-dns")
+        );
+
+    [Theory]
+    [InlineData("auto_encrypt: { allow_tls: true }", "/run/secrets/role", "start-needs-consul-dns", true)]
+    [InlineData("auto_encrypt: { allow_tls: false }", "/run/secrets/role", "start-needs-consul-dns", false)]
+    [InlineData("token_dirs: /opt/other", "/run/secrets/role", "vault-credential-unreadable", true)]
+    [InlineData("token_dirs: /opt/other", "/opt/otherwise/role", "vault-credential-unreadable", true)]
+    [InlineData("token_dirs: '/a, /opt/other/'", "/opt/other/role", "vault-credential-unreadable", false)]
+    [InlineData("token_dirs: ''", "/var/run/secrets/role", "vault-credential-unreadable", false)]
+    public void a_vault_ca_needs_its_address_and_its_file(string more, string file, string rule, bool isReported)
+    {
+        var login = $"auth_method: {{ type: approle, params: {{ role_id_file_path: {file} }} }}";
+        var config = $"ca_config: {{ address: 'https://active.vault.service.consul:8200', {login} }}";
+        Assert.Equal(isReported, Reports($"{more}, connect: {{ enabled: true, ca_provider: vault, {config} }}", rule));
+    }
+
+    [Theory]
+    [InlineData("127.0.0.53", true)]
+    [InlineData("127.0.0.1", false)]
+    public void systemd_resolved_holds_port_53_on_its_address(string address, bool isReported) =>
+        Assert.Equal(isReported, Reports($"addresses: {{ dns: {address} }}, ports: {{ dns: 53 }}", "dns-port-taken"));
+
+    [Theory]
+    [InlineData("access_log: true", true)]
+    [InlineData("access_log: false", false)]
+    [InlineData("limit_conn: 5", true)]
+    [InlineData("proxy_timeout: 5, proxy_protocol: true", false)]
+    [InlineData("upstream: { hash: true }", true)]
+    [InlineData("upstream: { hash: false, random: true }", false)]
+    public void nginx_also_reads_numbers_and_booleans(string directives, bool isReported)
+    {
+        var yaml = $$"""
+            datacenters:
+              dc1:
+                servers: { hosts: { s1: { address: 10.0.0.1 } } }
+                load_balancers:
+                  { nginx: { {{directives}} }, listeners: { servers: [http] }, hosts: { lb1: { address: 10.0.2.1 } } }
+            """;
+        Assert.Equal(isReported, Inputs.Findings(yaml).Any(finding => finding.Rule == "nginx-refuses-directive"));
+    }
+
+    [Theory]
     [InlineData("access_log", "/var/log/nginx/consul.log", false)]
+    [InlineData("access_log", "/var/log/nginx/consul.log buffer=32k", false)]
+    [InlineData("allow", "10.0.0.0/33", false)]
+    [InlineData("allow", "10.0.0.1/08", true)]
+    [InlineData("deny", "fd00::/8", true)]
+    [InlineData("error_log", "/x.log verbose", false)]
+    [InlineData("error_log", "/x.log debug_stream debug_core", true)]
+    [InlineData("hash", "$request_uri", false)]
+    [InlineData("hash", "$remote_addr consistent", true)]
+    [InlineData("proxy_buffer_size", "16kb", false)]
+    [InlineData("proxy_next_upstream", "error", false)]
+    [InlineData("proxy_next_upstream_tries", "off", false)]
+    [InlineData("proxy_protocol", "v3", false)]
+    [InlineData("proxy_protocol", "ON", true)]
+    [InlineData("proxy_timeout", "5min", false)]
+    [InlineData("proxy_timeout", "\"1h 30m\"", true)]
     [InlineData("access_log", "/var/log/nginx/consul.log basic", true)]
     [InlineData("access_log", "off", true)]
     [InlineData("return", "two words", false)]
@@ -50,7 +159,7 @@ public sealed class NeighborTests
     [InlineData("limit_conn", "addr", false)]
     [InlineData("proxy_timeout", "1m 2m", false)]
     [InlineData("ssl_protocols", "TLSv1.2 TLSv1.3", true)]
-    public void nginx_takes_a_number_of_arguments(string directive, string arguments, bool isValid) =>
+    public void nginx_accepts_only_some_arguments(string directive, string arguments, bool isValid) =>
         Assert.Equal(isValid, NginxArguments.FindProblem(directive, arguments) is null);
 
     [Fact]
@@ -89,6 +198,42 @@ public sealed class NeighborTests
         var findings = Compile("prod", 1).CompareWith([Compile("staging", 2)]).Findings;
 
         Assert.Equal(isReported, findings.Any(finding => finding.Rule == "inventories-overlap"));
+    }
+
+    [Theory]
+    [InlineData("", "", "retry_join: [10.2.0.1, 10.1.0.1]", true)]
+    [InlineData("", "", "retry_join: ['10.1.0.1:9301']", false)]
+    [InlineData("retry_join: [provider=aws tag_key=a]", "retry_join: [tag_key=a provider=aws]", "", true)]
+    [InlineData("retry_join: [consul.example.org]", "start_join: ['Consul.example.org:8301']", "", true)]
+    [InlineData("retry_join: [consul.example.org]", "retry_join: ['consul.example.org:9301']", "", false)]
+    [InlineData("retry_join_wan: [provider=aws tag_key=a]", "retry_join_wan: [provider=aws tag_key=a]", "", true)]
+    public void each_join_list_can_find_another_inventory(string prod, string staging, string client, bool isReported)
+    {
+        static Compilation Compile(string name, int network, string ofServer, string ofClient) =>
+            Inputs.Compile(
+                $$"""
+                consul: { version: 1.22.7 }
+                datacenters:
+                  dc1:
+                    servers: { agent: { {{ofServer}} }, hosts: { s1: { address: 10.{{network}}.0.1 } } }
+                    clients: { agent: { {{ofClient}} }, hosts: { c1: { address: 10.{{network}}.1.1 } } }
+                """,
+                name
+            );
+
+        var findings = Compile("staging", 2, staging, client).CompareWith([Compile("prod", 1, prod, "")]).Findings;
+
+        Assert.Equal(isReported, findings.Any(finding => finding.Rule == "inventories-overlap"));
+    }
+
+    [Theory]
+    [InlineData("2.0.3", true)]
+    [InlineData("2.0.0", false)]
+    public void a_newer_key_says_whether_the_source_was_compared(string version, bool hasDoubt)
+    {
+        var yaml = WithAgent("token_dirs: /a").Replace("2.1.1", version, StringComparison.Ordinal);
+        var finding = Inputs.Findings(yaml).First(finding => finding.Rule == "agent-key-version");
+        Assert.Equal(hasDoubt, finding.Message.Contains("hasn't compared", StringComparison.Ordinal));
     }
 
     [Theory]

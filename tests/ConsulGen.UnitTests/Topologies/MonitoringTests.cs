@@ -125,7 +125,9 @@ public sealed class MonitoringTests
     public void vmagent_needs_a_connection_for_each_service_over_https()
     {
         var services = Enumerable.Range(1, 200).Select(n => $"s{n}: {{ port: {20000 + n}, tags: [metrics] }}");
-        var dropsAll = "jobs: { node: { tags: [metrics], relabel_configs: [{ action: drop }] } }";
+        var names = string.Join(", ", Enumerable.Range(1, 201).Select(n => $"s{n}"));
+        var dropsAll = $"jobs: {{ node: {{ services: [{names}], "
+            + "tags: [metrics], relabel_configs: [{ action: drop }] } }";
 
         var findings = Compile(dropsAll, services: string.Join(", ", services)).Findings;
 

@@ -311,7 +311,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         job.Add(("consul_sd_configs", new ListValue([.. searched.Select(endpoint => endpoint.For(filters))])));
         return new ScrapeConfig(scrape.Name, job)
         {
-            RelabelRules = [.. Relabel.SelectTargets(scrape.Selector, topology), .. Relabel.CopyLabels(scrape)],
+            RelabelRules = [.. Relabel.SelectTargets(scrape, topology), .. Relabel.CopyLabels(scrape)],
             FinalRules = scrape.Selector.SelectsAll ? [Relabel.DropRpcPorts(topology)] : [],
             Source = scrape,
         };

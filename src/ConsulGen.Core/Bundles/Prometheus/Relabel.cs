@@ -15,13 +15,18 @@ internal static class Relabel
     private const string SidecarSuffix = "-sidecar-proxy";
 
     /// <summary>The rules that drop what the discovery finds, but the job doesn't select.</summary>
-    public static IEnumerable<Value> SelectTargets(ServiceSelector selector, Topology topology)
+    public static IEnumerable<Value> SelectTargets(ScrapeJob job, Topology topology)
     {
+        var selector = job.Selector;
         // Prometheus joins tags with commas, also at both ends.
         foreach (var tag in selector.Tags.Items)
             yield return Filter("keep", [TargetLabels.Prefix + "tags"], $"(?s).*,{Escape(tag)},.*");
         if (!selector.Services.IsEmpty)
             yield break;
+
+        // Nomad's ports for RPC and gossip have no metrics, but the author's rules can choose another port.
+        if (selector.SelectsAll && !job.SetsAddress)
+            yield return Filter("drop", [Service, TargetLabels.Prefix + "tags"], "nomad;.*,(rpc|serf),.*");
 
         // Sidecars accept only connections of the mesh. Drop them by name, because no label has the kind of a service.
         var ownNames =

@@ -306,7 +306,7 @@ internal sealed class HostResolver
         var sources = draft.Sources;
         var resolver = HostSettingsReader.ReadDnsForward(draft.Level);
         var hasResolver = resolver is not null;
-        var hasBusyCaller = IsBehindSite(draft) || MayBeAskedForAllServices(draft);
+        var hasBusyCaller = IsBehindSite(draft) || MayBeAskedForManyServices(draft);
         var config = Merge.Prune(derived.AddDerivedKeys(expanded, member, ports, hasResolver, hasBusyCaller));
         var agent = new Agent(member.Name, member.Datacenter, draft.Address, draft.Host.Span)
         {
@@ -352,10 +352,10 @@ internal sealed class HostResolver
         };
     }
 
-    /// <summary>A job for all services needs a connection for each. See <see cref="ServiceDiscovery"/>.</summary>
-    private bool MayBeAskedForAllServices(Draft draft) =>
+    /// <summary>A job without <c>services</c> can find any number of them, and needs a connection for each.</summary>
+    private bool MayBeAskedForManyServices(Draft draft) =>
         _monitoring is not null
-        && _monitoring.Jobs.Any(job => job.Selector.SelectsAll)
+        && _monitoring.Jobs.Any(job => job.Selector.Services.IsEmpty)
         && (draft.Host.Role == Role.Server || _monitoring.Addresses.Select(Address.Canonical).Contains(draft.Address));
 
     /// <summary>Whether the agent's own site, or that of a load balancer, can forward requests to it.</summary>

@@ -112,6 +112,13 @@ internal static class MonitoringReader
             return null;
         }
 
+        if (job["datacenters"] is ListValue { Items.IsEmpty: true } none)
+            findings.Add(
+                "missing-key",
+                none.Span,
+                $"The scrape job `{entry.Key.Truncate()}` lists no datacenter.",
+                "Add one, or remove `datacenters` to search all of them."
+            );
         var labels = job["consul_labels"]?.Texts() ?? ListDefaultLabels();
         return new ScrapeJob(entry.Key, selector, entry.KeySpan)
         {

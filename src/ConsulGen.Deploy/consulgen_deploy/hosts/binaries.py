@@ -2,6 +2,7 @@
 
 import hashlib
 import os
+import re
 import tempfile
 import zipfile
 from pathlib import Path
@@ -80,10 +81,20 @@ def download(version: str, architecture: str, checksum: str, options: Options) -
             return part.replace(cache / name)
     except OSError as error:
         without_password = base.rpartition("@")[2]
-        raise DeployError(
-            f"Can't download {name} from {without_password}: {describe_os_error(error)}. Add "
-            f"{options.format_option('mirror', ['URL'])}, or use `consul.install: local`."
-        ) from None
+        cause = describe_os_error(error)
+        raise DeployError(f"Can't download {name} from {without_password}: {cause}. {advise(cause, options)}") from None
+
+
+def advise(cause: str, options: Options) -> str:
+    """Returns what to do about a failed download."""
+    option = options.format_option("mirror", ["URL"])
+    if options.mirror == Options.mirror:
+        return f"Add {option}, or use `consul.install: local`."
+    if re.match(r"[^/]*//[^/?#]*:[^/?#]*[/?#].*@", options.mirror):
+        return "In the mirror's password, write `/` as %2F, `?` as %3F and `#` as %23."
+    if cause.endswith(("status 401", "status 403")):
+        return f"Check the user and the password in {option}, as in https://USER:PASSWORD@HOST/PATH."
+    return f"Check {option}, or use `consul.install: local`."
 
 
 def download_checksum(url: str, name: str) -> str:

@@ -12,6 +12,7 @@ import sys
 import urllib.parse
 import urllib.request
 from pathlib import Path
+from typing import Any
 
 from ..model.errors import describe_os_error
 
@@ -38,15 +39,34 @@ def create_request(url: str) -> urllib.request.Request:
     request = urllib.request.Request(parts._replace(netloc=host).geturl())
     if login:
         credentials = urllib.parse.unquote_to_bytes(login if ":" in login else login + ":")
-        # A mirror can redirect to another server, which must not get the password.
+        # urllib would copy an ordinary header to each server that the mirror redirects to.
         request.add_unredirected_header("Authorization", "Basic " + base64.b64encode(credentials).decode())
     return request
+
+
+def parse_origin(url: str) -> tuple[str, object, object]:
+    parts = urllib.parse.urlsplit(url)
+    return parts.scheme, parts.hostname, parts.port or {"http": 80, "https": 443}.get(parts.scheme)
+
+
+class RedirectHandler(urllib.request.HTTPRedirectHandler):
+    """Keeps the password while the scheme, the host and the port stay the same."""
+
+    def redirect_request(self, req: urllib.request.Request, *args: Any, **kwargs: Any) -> Any:
+        request = super().redirect_request(req, *args, **kwargs)
+        login = req.get_header("Authorization")
+        if request and login and parse_origin(request.full_url) == parse_origin(req.full_url):
+            request.add_unredirected_header("Authorization", login)
+        return request
 
 
 def main() -> None:
     """Reads a URL from standard input, and writes its content to standard output."""
     try:
-        with urllib.request.urlopen(create_request(sys.stdin.read()), timeout=TIMEOUT_SECONDS) as response:
+        opener = urllib.request.build_opener(RedirectHandler)
+        with opener.open(create_request(sys.stdin.read()), timeout=TIMEOUT_SECONDS) as response:
             shutil.copyfileobj(response, sys.stdout.buffer)
+    except http.client.InvalidURL:
+        sys.exit(describe_os_error(ValueError()))
     except (OSError, ValueError, http.client.HTTPException) as error:
         sys.exit(describe_os_error(error))

@@ -22,7 +22,7 @@ internal sealed class NginxRefusesDirective : LintRule
                 if (places.Contains(place))
                 {
                     CheckParameters(directive, report);
-                    CheckArguments(directive, report);
+                    CheckArguments(directive, ofUpstream, report);
                     continue;
                 }
 
@@ -51,12 +51,21 @@ internal sealed class NginxRefusesDirective : LintRule
             );
     }
 
-    private static void CheckArguments(Entry directive, Report report)
+    private static void CheckArguments(Entry directive, bool ofUpstream, Report report)
     {
         var values = directive.Value is ListValue list ? list.Items : [directive.Value];
         foreach (var value in values.Select(value => value.AsLiteral()).OfType<ScalarValue>())
-            if (value.Kind == ScalarKind.String && NginxArguments.FindProblem(directive.Key, value.Text) is { } found)
+        {
+            var arguments = value switch
+            {
+                { Kind: ScalarKind.Null } => null,
+                { Kind: ScalarKind.Boolean, Text: "true" } => ofUpstream ? "" : "on",
+                { Kind: ScalarKind.Boolean } => ofUpstream ? null : "off",
+                _ => value.Text,
+            };
+            if (arguments is not null && NginxArguments.FindProblem(directive.Key, arguments) is { } found)
                 report(value.Span, $"nginx doesn't start, because `{directive.Key}` {found.Problem}.", found.Help);
+        }
     }
 
     private static string Help(string directive, List<NginxContext> places) =>

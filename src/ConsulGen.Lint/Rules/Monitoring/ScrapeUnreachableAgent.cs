@@ -28,12 +28,16 @@ internal sealed class ScrapeUnreachableAgent : LintRule
         var first = local[0].Agent;
         var name = local[0].Port;
         var needsHttps = name == "http" && first.Security.Tls is not null;
+        var start = monitoring.ScrapesAgents || asked.Count > 0
+            ? "Set"
+            : "Add each Prometheus machine as a client, and list it in `prometheus.address`. Or set";
         report(
             Listening.SpanOf(first, name).SpanOr(first),
             $"Prometheus can't {(monitoring.ScrapesAgents ? "scrape" : "discover services from")} "
                 + $"{HostList.Summarize([.. local.Select(c => c.Agent)])}, because {name.ToUpperInvariant()} listens "
                 + $"on {Listening.Describe(first, name)}.",
-            (needsHttps ? "Set `tls.https: true` and `agent.addresses.https`" : $"Set `agent.addresses.{name}`")
+            start
+                + (needsHttps ? " `tls.https: true` and `agent.addresses.https`" : $" `agent.addresses.{name}`")
                 + " to `\"127.0.0.1 ${address}\"`. This opens the whole API to the network, so protect it with ACLs or "
                 + "a firewall."
                 + (monitoring.ScrapesAgents ? "" : $" You can also add `{name}` to a load balancer.")
