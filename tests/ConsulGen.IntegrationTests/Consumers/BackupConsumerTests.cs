@@ -223,7 +223,7 @@ public class BackupConsumerTests
                 consulgen: 1
                 consul: { version: 1.10.11, binary: {{_directory["bin/consul"]}} }
                 agent: { data_dir: /opt/consul }
-                backup: { after: {{after}}, keep: {{keep}}, dir: {{_directory["snapshots"]}},
+                backup: { run_on: leader, after: {{after}}, keep: {{keep}}, dir: {{_directory["snapshots"]}},
                   textfile_dir: {{_directory["text"]}}{{token}} }
                 datacenters: { dc1: { servers: { hosts: { server1: { address: 10.0.0.1 } } } } }
                 """

@@ -118,7 +118,7 @@ public sealed class OwnershipTests : IDisposable
         Refuse("prod.yml", "prepare", "staging.yml");
     }
 
-    [Fact]
+    [ConditionalFact("git")]
     public void a_copy_of_the_top_of_a_repository_is_refused()
     {
         CreateRepository(".");
@@ -133,7 +133,7 @@ public sealed class OwnershipTests : IDisposable
         Assert.Contains("belongs to another inventory", ran.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [ConditionalFact("git")]
     public void a_clone_with_another_name_leaves_the_record_of_the_secrets_alone()
     {
         _scratch.Write("first/inventory.yml", Production);

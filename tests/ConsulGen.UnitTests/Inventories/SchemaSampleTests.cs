@@ -1,6 +1,3 @@
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Text;
 using Newtonsoft.Json.Linq;
 
 namespace ConsulGen.Tests.Inventories;
@@ -52,10 +49,10 @@ public class SchemaSampleTests
         bool IsValid(YamlNode node) => schema.Validate(JToken.Load(new YamlJsonReader(node))).Count == 0;
     }
 
-    private static YamlNode Parse(IEnumerable<string> hosts)
+    private static YamlMapping Parse(IEnumerable<string> hosts)
     {
         var entries = string.Join(", ", hosts.Select((host, i) => $"h{i}: {host.ReplaceLineEndings(" ")}"));
-        var text = $"{{ consul: {{ version: 1.22.7 }}, datacenters: {{ dc1: {{ clients: {{ hosts: {{ {entries} }} }} }} }} }}";
+        var text = $"datacenters: {{ dc1: {{ clients: {{ hosts: {{ {entries} }} }} }} }}";
         return YamlReader.Read(new SourceText("inventory.yml", text), new FindingBag())!;
     }
 }

@@ -9,7 +9,7 @@ tls: { https: true, clients: auto_encrypt }
 agent: { client_addr: 0.0.0.0, primary_datacenter: dc1, connect: { enabled: true }, ports: { grpc: 8502 } }
 prometheus: { jobs: { web: { tags: [web] } } }
 lint:
-  ignore: { api-without-acl: another topic, connection-limit-behind-proxy: another topic, known-bad-release: old }
+  ignore: { api-without-acl: another topic, known-bad-release: old }
 datacenters:
   dc1:
     servers:

@@ -15,4 +15,4 @@ datacenters:
         lb3: { address: 10.0.2.3, vip: null }
         "six[1:2]": { address: "fd00::[1:2]", vip: "fd00::100", software: haproxy, listeners: { servers: [server], clients: null } }
 prometheus: { jobs: { node: { tags: [metrics] } } }
-lint: { ignore: { undeclared-service: no instance is needed here, api-without-acl: not what this case is about, connection-limit-behind-proxy: nobody connects, gossip-behind-proxy: for old agents } }
+lint: { ignore: { undeclared-service: no instance is needed here, api-without-acl: not what this case is about, gossip-behind-proxy: for old agents } }

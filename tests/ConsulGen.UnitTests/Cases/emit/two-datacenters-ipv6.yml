@@ -17,4 +17,4 @@ datacenters:
       hosts:
         lb: { address: "fd00::10" }
 prometheus: { jobs: { web: { tags: [web] } } }
-lint: { ignore: { undeclared-service: no instance is needed here, api-without-acl: not what this case is about, ip-versions-differ: a gateway translates, connection-limit-behind-proxy: nobody connects } }
+lint: { ignore: { undeclared-service: no instance is needed here, api-without-acl: not what this case is about, ip-versions-differ: a gateway translates } }
