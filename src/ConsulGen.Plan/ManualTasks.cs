@@ -200,10 +200,10 @@ internal static class ManualTasks
 
     private static IEnumerable<string> ForPrometheus(TopologyChange change)
     {
-        // Without `prometheus`, the new bundle has no file that could differ.
-        var areEqual = change.EqualFiles.IncludePrometheus && change.New.Monitoring is not null;
-        var old = areEqual ? [] : ListPrometheusFiles(change.Old);
-        var next = areEqual ? [] : ListPrometheusFiles(change.New);
+        if (change.Old == change.New)
+            yield break;
+        var old = ListPrometheusFiles(change.Old);
+        var next = ListPrometheusFiles(change.New);
         var changed = next.Except(old).Select(file => file.Path).ToList();
         if (old.Count > 0 && next.Count == 0)
             yield return "Remove the cluster's jobs and alerts from Prometheus.";

@@ -103,9 +103,7 @@ public static class Planner
         bool canBuild
     )
     {
-        var changedPaths = old is null || settings.CommittedBundle is null ? null : settings.ChangedPaths;
-        var equal = new EqualFiles(old?.Topology == next ? [] : changedPaths);
-        var change = TopologyDifference.Compare(old?.Topology ?? new(next.Name, []), next, canBuild, equal) with
+        var change = TopologyDifference.Compare(old?.Topology ?? new(next.Name, []), next, canBuild) with
         {
             OldName = old is { Inventory.HasName: true } || settings.IsSameFile ? old?.Topology?.Name : null,
             Secrets = settings.Secrets,

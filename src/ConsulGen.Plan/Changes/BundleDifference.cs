@@ -154,7 +154,7 @@ internal sealed class BundleDifference
     }
 
     /// <summary>The <see cref="Host.BundlePath"/> of the host that has this file, if a host has it.</summary>
-    public static string GetHostDirectory(string path) => string.Join('/', path.Split('/').Take(3));
+    private static string GetHostDirectory(string path) => string.Join('/', path.Split('/').Take(3));
 
     /// <summary>
     /// Whether the old inventory gives each changed file as it was committed. This renders only the hosts with such

@@ -48,7 +48,7 @@ public readonly record struct HostChange(Host Host, HostUpdate Update, Immutable
 /// bundle doesn't have. Thread-safe.
 /// </summary>
 /// <param name="withFiles">False if an inventory has errors. Then only the changed keys can decide.</param>
-internal sealed class HostUpdates(Topology before, Topology after, bool withFiles, EqualFiles equal)
+internal sealed class HostUpdates(Topology before, Topology after, bool withFiles)
 {
     /// <summary>Many files have the inventory's name. A risk reports a new one, so the comparison ignores it.</summary>
     private readonly Topology _renamed = before.WithName(after.Name);
@@ -156,7 +156,7 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
 
     private ImmutableArray<ChangedFile> CompareFiles(Host old, Host next, ImmutableArray<KeyChange> keys)
     {
-        if (!withFiles || (keys.IsEmpty && (!next.IsManaged || equal.Include(next))))
+        if (!withFiles || before == after || (!next.IsManaged && keys.IsEmpty))
             return [];
         // A user's template can treat similar agents differently, and an address can decide whether an agent restarts.
         var hasOwnTemplates = before.Templates.ReplacesHostFiles || after.Templates.ReplacesHostFiles;

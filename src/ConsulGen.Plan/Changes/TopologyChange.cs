@@ -23,8 +23,6 @@ public sealed record TopologyChange(
     /// <summary>Whether both bundles can be built, so that their files were compared.</summary>
     public bool HasFiles { get; init; }
 
-    internal EqualFiles EqualFiles { get; init; } = EqualFiles.None;
-
     /// <summary>All that the authors of the two inventories have written differently.</summary>
     public ImmutableArray<Difference> Differences { get; init; } = [];
 

@@ -9,11 +9,10 @@ namespace ConsulGen.Plan;
 internal static class TopologyDifference
 {
     /// <param name="withFiles">False if one of them has errors, so that its bundle can't be built.</param>
-    public static TopologyChange Compare(Topology old, Topology next, bool withFiles = true, EqualFiles? equal = null)
+    public static TopologyChange Compare(Topology old, Topology next, bool withFiles = true)
     {
-        equal ??= EqualFiles.None;
         var difference = new AgentDifference(old, next);
-        var updates = new HostUpdates(old, next, withFiles, equal);
+        var updates = new HostUpdates(old, next, withFiles);
         var matches = HostMatching.Match(old, next).ToArray();
         ParallelWork.For(matches.Length, i => matches[i] = CompareAgent(matches[i]));
         var agents = StableOrder.Sort(matches, (a, b) => CompareNames(a.Agent, b.Agent));
@@ -30,7 +29,6 @@ internal static class TopologyDifference
         {
             LoadBalancers = CompareLoadBalancers(old, next, updates),
             HasFiles = withFiles,
-            EqualFiles = equal,
         };
 
         AgentChange CompareAgent(AgentChange agent)

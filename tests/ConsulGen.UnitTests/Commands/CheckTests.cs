@@ -172,6 +172,20 @@ public sealed class CheckTests : IDisposable
     }
 
     [ConditionalFact("git")]
+    public void an_outdated_bundle_in_the_base_hides_no_change_of_a_firewall()
+    {
+        _repository.Write(Shop, Inventory + "firewall: nftables\nprometheus: { address: 10.0.9.1 }\n");
+        Edit("tls: true", "tls: { https: true }");
+        Edit("10.0.9.1", "10.0.9.1, scrape_agents: true");
+        Consulgen(0, "build " + Shop);
+        Edit("10.0.9.1", "10.0.9.7");
+        Commit();
+        Edit("10.0.9.7", "10.0.9.1");
+
+        Assert.Contains("caller-locked-out", Consulgen(1, "check --base HEAD --fail-on warning"));
+    }
+
+    [ConditionalFact("git")]
     public void a_change_of_a_shared_file_appears_once_although_the_hosts_differ()
     {
         const string Common = "consul: { version: 1.22.7 }\nfiles: { motd: { dest: /etc/motd, text: TEXT } }\n";
