@@ -43,7 +43,7 @@ public class OfflineTests
         );
     }
 
-    [ConditionalTheory(Needs.Namespaces, "bash")]
+    [ConditionalTheory(Needs.Namespaces, "bash", "git")]
     [InlineData("build inventories/production.yml --check")]
     [InlineData("check inventories/production.yml")]
     public void builds_the_committed_bundle_without_a_network(string command)

@@ -32,6 +32,7 @@ public sealed class WholePullRequestTests : IDisposable
         _repository.Write(Prod, Inventory);
         Consulgen(0, $"prepare {Prod} --new-cluster");
         Git("init", "-q");
+        GitFilter.EncryptSecrets(_repository);
         Commit();
     }
 
@@ -373,7 +374,6 @@ public sealed class WholePullRequestTests : IDisposable
         _repository.Write(path, text.Replace(old, next, StringComparison.Ordinal));
     }
 
-    /// <summary>The plan reads only the index, so these secrets needn't be encrypted.</summary>
     private void Commit()
     {
         Git("add", "--all", "--force");

@@ -8,6 +8,8 @@ namespace ConsulGen.Tests.Consumers;
 /// </summary>
 public class AlertReplayTests
 {
+    private const string Recorded = "lint: { ignore: { scrape-unreachable-agent: the series are recorded } }\n";
+
     public static TheoryData<string> Recordings =>
         [
             .. Directory
@@ -23,7 +25,7 @@ public class AlertReplayTests
         var root = Load(
             File.ReadAllText(Repository.PathOf($"tests/ConsulGen.IntegrationTests/Consumers/Series/{recording}"))
         );
-        var bundle = Inputs.Built(Inputs.Compile(Text(root, "inventory")));
+        var bundle = Inputs.Built(Inputs.Compile(Text(root, "inventory") + Recorded));
         directory.Write("consul.rules.yml", bundle.Text("prometheus/rules/consul.rules.yml"));
         directory.Write("its.test.yml", bundle.Text("prometheus/rules/consul.rules.test.yml"));
         directory.Write("replay.test.yml", Replay(root));

@@ -168,6 +168,7 @@ public sealed class ReadBackTests
                 "own.yml",
                 $$"""
                 consul: { version: 1.21.4 }
+                lint: { ignore: { pasted-character: the values are unusual on purpose } }
                 vars: { {{vars}} }
                 files:
                   json: { template: json.liquid, dest: /etc/a.json }

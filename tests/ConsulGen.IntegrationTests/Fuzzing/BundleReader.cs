@@ -61,6 +61,11 @@ internal static class BundleReader
             {
                 var text = HostileInventory.Text(seed, HostileInventory.ValueOf(seed), version, key);
                 var compilation = Inputs.CompileFiles([new SourceText("inventory.yml", text)], "inventory");
+                // Few random inventories avoid these errors, and no reader of a file minds them.
+                var findings = compilation.Findings.RemoveAll(finding =>
+                    finding.Rule is "alertmanager-missing" or "scrape-unreachable-agent"
+                );
+                compilation = compilation with { Findings = findings };
                 if (compilation.Build(new DeployEmitter(), vendor: true) is not { } bundle)
                     continue;
                 texts[seed] = text;

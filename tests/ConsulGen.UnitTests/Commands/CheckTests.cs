@@ -188,7 +188,8 @@ public sealed class CheckTests : IDisposable
     [ConditionalFact("git")]
     public void a_change_of_a_shared_file_appears_once_although_the_hosts_differ()
     {
-        const string Common = "consul: { version: 1.22.7 }\nfiles: { motd: { dest: /etc/motd, text: TEXT } }\n";
+        const string Common =
+            "consul: { version: 1.22.7 }\nacl: false\nfiles: { motd: { dest: /etc/motd, text: TEXT } }\n";
         _repository.Write("common.yml", Common.Replace("TEXT", "hello"));
         foreach (var (name, address) in new[] { ("a", "10.0.0.1"), ("b", "10.1.0.1") })
         {
@@ -328,8 +329,7 @@ public sealed class CheckTests : IDisposable
     public void a_move_of_everything_is_no_change_and_hides_no_new_secrets()
     {
         Consulgen(0, $"prepare {Shop} --new-cluster");
-        File.Delete(_repository["secrets/shop/.gitignore"]);
-        Commit();
+        CommitWithSecrets();
         Directory.CreateDirectory(_repository["infra"]);
         Git("mv", "inventories", "output", "secrets", "infra");
         Assert.StartsWith("No change", Consulgen(0, "check --base HEAD", "infra"));
@@ -362,8 +362,7 @@ public sealed class CheckTests : IDisposable
         const string Planted = """{"format": 1, "consulgen": "99.0.0-planted", "name": "planted", "planted": []}""";
         using var outside = new ScratchDirectory();
         Consulgen(0, $"prepare {Shop} --new-cluster");
-        File.Delete(_repository["secrets/shop/.gitignore"]);
-        Commit();
+        CommitWithSecrets();
         Directory.CreateDirectory(_repository["out"]);
         File.Delete(_repository[path]);
         File.CreateSymbolicLink(_repository[path], outside.Write("private", Planted));
@@ -401,7 +400,7 @@ public sealed class CheckTests : IDisposable
     [ConditionalFact("git")]
     public void infos_are_not_repeated_for_each_change()
     {
-        Edit("2.1.1", "1.21.4");
+        Edit("2.1.1 }", "1.21.4 }\nlint: { ignore: { known-bad-release: only infos are left } }");
         Assert.Contains("unmaintained-release", Consulgen(0, "build " + Shop));
         Assert.DoesNotContain("info", Consulgen(0, "build -q " + Shop));
         Assert.Contains("info", Consulgen(1, "build -q --fail-on info " + Shop));
@@ -441,6 +440,14 @@ public sealed class CheckTests : IDisposable
         var text = File.ReadAllText(_repository[Shop]);
         Assert.Contains(old, text);
         _repository.Write(Shop, text.Replace(old, next));
+    }
+
+    private void CommitWithSecrets()
+    {
+        File.Delete(_repository["secrets/shop/.gitignore"]);
+        Git("init", "-q");
+        GitFilter.EncryptSecrets(_repository);
+        Commit();
     }
 
     private void Commit()

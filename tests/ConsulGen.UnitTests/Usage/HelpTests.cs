@@ -150,8 +150,10 @@ public sealed class HelpTests : IDisposable
                 .Split('>')[0]
                 .TrimEnd(' ', ')')
                 .Split(' ');
-            // Uses a file instead of a pipe.
-            var result = CurrentDirectory.Run(_directory.Path, [.. words[1..].Select(w => w == "-" ? "old.yml" : w)]);
+            // Uses a file instead of a pipe or a pattern, which need a shell.
+            var arguments = words[1..]
+                .Select(w => w switch { "-" => "old.yml", "inventories/*.yml" => "prod.yml", _ => w });
+            var result = CurrentDirectory.Run(_directory.Path, [.. arguments]);
             Assert.True(result.ExitCode is 0 or 1, $"{example}: {result.Error}");
             if (result.ExitCode == 1)
                 Assert.NotEqual("", result.Out);

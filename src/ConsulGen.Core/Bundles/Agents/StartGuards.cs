@@ -75,7 +75,9 @@ public static class StartGuards
         var files = AgentFiles
             .RequiredFiles(agent)
             .Where(file => file.Key.EndsWith("_file", StringComparison.Ordinal) && !file.Path.Any(char.IsControl))
-            .Select(file => file.Path);
+            .Select(file => file.Path)
+            .Order(StringComparer.Ordinal)
+            .AsEnumerable();
         if (SecretSplit.HasSecretsFile(agent))
             files = files.Prepend(AgentPaths.SecretsFile(agent));
         return [.. files.Distinct()];
