@@ -79,7 +79,7 @@ list_old_programs() {
             echo "$program $oldest or later. Update its package."
         fi
     done <<<"$OLDEST_VERSIONS"
-}
+} 2>/dev/null
 
 # Lists the units of other packages, such as a DNS resolver. Debian's dnsmasq-base has the program, but no unit.
 list_missing_units() {

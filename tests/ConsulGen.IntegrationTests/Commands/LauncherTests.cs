@@ -304,10 +304,10 @@ public sealed class LauncherTests : IDisposable
     public void shows_the_warnings_that_the_deployed_inventory_lacks()
     {
         Start();
-        _scratch.Write("prod.yml", Inventory + "prometheus: { scrape_agents: true }\n");
+        _scratch.Write("prod.yml", Inventory.Replace("  log_level:", "  log_rotate_bytes: 1000\n  log_level:"));
         var first = Succeeds(Apply("--yes"));
         Assert.Contains("Warning: ", first.Out);
-        Assert.Contains("warning scrape-unreachable-agent", first.Out);
+        Assert.Contains("warning ignored-agent-key", first.Out);
 
         Edit("INFO", "WARN");
         Assert.DoesNotContain("warning", Succeeds(Apply("--yes")).Out);

@@ -112,13 +112,13 @@ public sealed class PlanBaseTests : IDisposable
     {
         const string servers = """{"s1": "10.0.0.1", "s2": "10.0.0.2", "s3": "10.0.0.3"}""";
         _repository.Write("envs/base.yml", "extends: ../root.yml\ndatacenters: {dc1: {servers: {hosts_from: {}}}}");
-        _repository.Write("root.yml", "consul: { version: 2.1.0 }\nagent: { log_level: INFO }");
+        _repository.Write("root.yml", "consul: { version: 2.1.0 }\nacl: false\nagent: { log_level: INFO }");
         _repository.Write("envs/prod.yml", "extends: base.yml\nhosts_from: { file: prod.json }");
         _repository.Write("envs/prod.json", servers);
         Commit();
         Assert.Equal("", Plan(0, "envs/*.yml"));
 
-        _repository.Write("root.yml", "consul: { version: 2.1.0 }\nagent: { log_level: WARN }");
+        _repository.Write("root.yml", "consul: { version: 2.1.0 }\nacl: false\nagent: { log_level: WARN }");
         _repository.Write("envs/prod.json", servers.Replace('3', '4'));
         var plan = Plan(3, "envs/*.yml");
         Assert.Contains("log_level", plan, StringComparison.Ordinal);

@@ -104,6 +104,7 @@ public sealed class ScrapeJobTests : IDisposable
 
     private List<Job> ListJobs()
     {
+        const string DropNomadRpc = "{ source_labels: [__address__], regex: '.*:4647', action: drop }";
         const string NoLabels = "consul_labels: []";
         const string Nomad = "services: [nomad, nomad-client], tags: [http]";
         const string CopyNode = "{ source_labels: [__meta_consul_node], target_label: node }";
@@ -127,7 +128,7 @@ public sealed class ScrapeJobTests : IDisposable
             Plain("names-and-tag", Nomad, 2),
             Plain("tag", "tags: [metrics]", 2) with { RulesByHand = DropSidecars },
             Plain("two-tags", "tags: [metrics, 'a,b']", 1) with { RulesByHand = DropSidecars },
-            Plain("all", "services: []", 5) with { RulesByHand = $"{DropSidecars}, {DropConsul}" },
+            Plain("all", "services: []", 4) with { RulesByHand = $"{DropSidecars}, {DropConsul}, {DropNomadRpc}" },
             Plain("all-with-servers", "services: []", 6) with { Rules = ToAgentPort, RulesByHand = DropSidecars },
             Plain("hosts", "services: [web, api]", 1) with { Rules = toExporter },
             new("own-label", "services: [web]", 1, "services: [web], consul_labels: [node]") { RulesByHand = CopyNode },

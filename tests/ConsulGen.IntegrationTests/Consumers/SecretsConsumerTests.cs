@@ -23,7 +23,8 @@ public sealed class SecretsConsumerTests : IDisposable
 
     public SecretsConsumerTests() => _directory.Write("inventory.yml", Inventory);
 
-    private static string Inventory { get; } = Cases.Inventory("emit", "tls-material");
+    private static string Inventory { get; } =
+        Cases.Inventory("emit", "tls-material") + "tls: { certificates: generated }\n";
 
     private string Keys => _directory["keys"];
 

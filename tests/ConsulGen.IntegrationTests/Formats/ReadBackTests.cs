@@ -143,6 +143,8 @@ public sealed class ReadBackTests
             var value in EdgeCaseStrings
                 .Lines(150)
                 .Where(v => ForbiddenCharacters.IndexIn(v, allowLineFeed: false) < 0)
+                // An invisible character needs an escape, which single quotes don't have.
+                .Where(v => v.All(c => char.GetUnicodeCategory(c) != UnicodeCategory.Format))
                 .Chunk(50)
         )
         {
@@ -168,7 +170,6 @@ public sealed class ReadBackTests
                 "own.yml",
                 $$"""
                 consul: { version: 1.21.4 }
-                lint: { ignore: { pasted-character: the values are unusual on purpose } }
                 vars: { {{vars}} }
                 files:
                   json: { template: json.liquid, dest: /etc/a.json }

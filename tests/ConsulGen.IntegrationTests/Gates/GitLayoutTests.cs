@@ -102,6 +102,9 @@ public sealed class GitLayoutTests : IDisposable
             }
 
             AddFilter("secrets/**");
+            // git-crypt's files start with a zero too. Only Git can tell whether an unknown filter has changed a text.
+            Git("config", "filter.code.clean", @"printf '\0'; base64");
+            Git("config", "filter.code.smudge", "tail -c +2 | base64 -d");
             Commit();
             var trace = _repository[$".git/trace{inventories}"];
             string[] command = [$"GIT_TRACE={trace}", .. Tool.Program, "check", "--base", "HEAD"];
