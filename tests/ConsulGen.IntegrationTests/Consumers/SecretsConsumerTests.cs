@@ -23,8 +23,9 @@ public sealed class SecretsConsumerTests : IDisposable
 
     public SecretsConsumerTests() => _directory.Write("inventory.yml", Inventory);
 
-    private static string Inventory { get; } =
-        Cases.Inventory("emit", "tls-material") + "tls: { certificates: generated }\n";
+    private static string Inventory { get; } = Cases
+        .Inventory("emit", "tls-material")
+        .Replace("ignore: {", "ignore: { certificates-undecided: generated,", StringComparison.Ordinal);
 
     private string Keys => _directory["keys"];
 

@@ -38,7 +38,9 @@ title 'the new program opens what the old one has stored'
 ln -sfn "$NEW_CONSULGEN" "$HOME/bin/consulgen"
 lint_with_baseline --fail-on info --format json >"$output" || [[ $? == 1 ]]
 # Only a rule that the baseline doesn't know may report something.
-for rule in $(grep -oP '^ *"[^:"]*: \K[a-z-]+' "$HOME/lint.json"); do never_says "\"rule\": \"$rule\""; done
+while read -r rule; do
+    never_says "\"rule\": \"$rule\""
+done < <(grep -oP '^ *"[^:"]*: \K[a-z-]+' "$HOME/lint.json")
 consulgen audit "$HOME/audit.json" &>"$output" || [[ $? == 1 ]]
 says dc1
 prepare
