@@ -53,6 +53,8 @@ internal static class Lab
 
     private static string IgnoreRule(string inventory, string rule)
     {
+        if (inventory.Contains(rule + ":", StringComparison.Ordinal))
+            return inventory;
         const string Start = "lint: { ignore: { ";
         return inventory.Contains(Start, StringComparison.Ordinal)
             ? inventory.Replace(Start, $"{Start}{rule}: a lab, ", StringComparison.Ordinal)

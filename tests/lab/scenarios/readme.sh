@@ -18,7 +18,7 @@ verify() { bash -c "$(print_step Verify sh 1)" </dev/null; }
 
 is_complete() { verify &>"$output" && [[ $(grep -cE ' alive +(server|client) ' "$output") == "${#agents[@]}" ]]; }
 
-has_leader() { on_host "$first" "curl -fsm 5 $(read_setting "$first" api)/v1/status/leader" | grep -q :; }
+has_leader() { on_host "$1" "curl -fsm 5 $(read_setting "$1" api)/v1/status/leader" | grep -q :; } # DIRECTORY
 
 answers_dns() { # Without a token for DNS, the agent denies that it knows the name.
     local status=NOERROR
@@ -38,10 +38,12 @@ copy_with_ansible() {
 }
 
 follow_step() { # COMMANDS
+    local host
     if [[ $1 == *rsync* && ${TOOL-} == ansible ]]; then
         succeeds copy_with_ansible
     elif [[ $1 == 'consulgen apply'* ]]; then
-        eventually has_leader
+        # A client that has started before the servers joins 30 s later. Until then, `apply` would restart it.
+        for host in "${agents[@]}"; do WITHIN=90 eventually has_leader "$host"; done
         if grep -q '^initial_token_key' "$first/install.conf"; then fails 'consulgen apply' verify; fi
         processes=$(list_agent_processes)
         succeeds answer y bash -c "$1"
