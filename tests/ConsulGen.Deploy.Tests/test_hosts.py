@@ -206,7 +206,7 @@ class Downloading(Case):
 
     def test_a_failed_download_names_its_cause(self):
         self.mirror += "/elsewhere"
-        with self.refuses("1.21.4: the server answers with status 404. Add"):
+        with self.refuses("1.21.4: the server answers with status 404. Check"):
             self.find("x86_64")
 
     def test_a_changed_file_is_rejected(self):
