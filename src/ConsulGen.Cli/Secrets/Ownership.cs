@@ -172,7 +172,7 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
     /// <exception cref="DeployException">It is another cluster, or so broken that it could be one.</exception>
     private bool CompareWithMaker(string directory, string maker)
     {
-        var compilation = Compile(maker);
+        var compilation = Compile(maker, directory);
         if (compilation is { Topology: null } && compilation.Findings.All(f => f.Rule != OtherFileFormat.Rule))
             throw new DeployException(
                 $"{directory} belongs to {maker}, which has errors. Nothing was changed.",
@@ -186,19 +186,25 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
         return true;
     }
 
-    /// <returns>Null if the path is that of this inventory, or if it can't be read.</returns>
-    private Compilation? Compile(string path)
+    /// <returns>Null if the path is that of this inventory, or if no inventory is there.</returns>
+    /// <exception cref="DeployException">It can't be read.</exception>
+    private Compilation? Compile(string path, string directory)
     {
-        var isReadable = Directory.Exists(path) || (File.Exists(path) && InputFile.IsFile(path));
-        if (!isReadable || IsThisInventory(path))
+        var exists = Directory.Exists(path)
+            ? Directory.EnumerateFiles(path).Any(InventoryInput.IsPartOfDirectory)
+            : File.Exists(path) && InputFile.IsFile(path);
+        if (!exists || IsThisInventory(path))
             return null;
         try
         {
             return InventoryCompiler.Compile(InventoryInput.Read(path, context), new() { Lint = false });
         }
-        catch (InputException)
+        catch (InputException e)
         {
-            return null;
+            throw new DeployException(
+                $"{directory} belongs to {path}. {e.Message} Nothing was changed.",
+                $"Fix that first. If {Shown} is another cluster, give it another `name`."
+            );
         }
     }
 

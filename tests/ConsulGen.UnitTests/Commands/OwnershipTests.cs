@@ -211,6 +211,16 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Fact]
+    public void an_unreadable_original_still_owns_its_secrets()
+    {
+        Start("prod.yml");
+        _scratch.Write("staging.yml", Production);
+        File.WriteAllBytes(_scratch["prod.yml"], [(byte)'#', 0xFF, (byte)'\n']);
+
+        Assert.Contains("isn't UTF-8", Refuse("prod.yml", "prepare", "staging.yml"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void another_id_is_refused_even_with_the_same_servers()
     {
         Start("prod.yml");
