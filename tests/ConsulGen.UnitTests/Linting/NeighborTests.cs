@@ -111,6 +111,18 @@ public sealed class NeighborTests
     }
 
     [Theory]
+    [InlineData("jwt", "path: /run/secrets/jwt", true)]
+    [InlineData("jwt", "path: /opt/vault/jwt", false)]
+    [InlineData("kubernetes", "token_path: /run/secrets/kubernetes.io/serviceaccount/token", true)]
+    [InlineData("kubernetes", "token_path: /opt/vault/token", false)]
+    public void token_dirs_replaces_the_directories_of_each_auth_method(string type, string file, bool isReported)
+    {
+        var login = $"auth_method: {{ type: {type}, params: {{ role: consul, {file} }} }}";
+        var mesh = $"connect: {{ enabled: true, ca_provider: vault, ca_config: {{ {login} }} }}";
+        Assert.Equal(isReported, Reports($"token_dirs: /opt/vault, {mesh}", "vault-credential-unreadable"));
+    }
+
+    [Theory]
     [InlineData("127.0.0.53", true)]
     [InlineData("127.0.0.1", false)]
     public void systemd_resolved_holds_port_53_on_its_address(string address, bool isReported) =>

@@ -25,8 +25,8 @@ internal sealed class VaultCredentialUnreadable : LintRule
             if (!Methods.TryGetValue(login.Text("type"), out var method) || method.Values.Any(HasValue))
                 continue;
             var own = ListTokenDirs(server);
-            // Only the source of approle was read for `token_dirs`. What a relative path means depends on the host.
-            if (own is null || (own.Count > 0 && login.Text("type") != "approle") || own.Exists(d => d[0] != '/'))
+            // What a relative path means depends on the host.
+            if (own is null || own.Exists(directory => directory[0] != '/'))
                 continue;
             var directories = own.Count > 0 ? own : [method.Directory];
             foreach (var file in method.Files.Select(key => parameters[key].AsLiteral()).OfType<ScalarValue>())
@@ -50,7 +50,7 @@ internal sealed class VaultCredentialUnreadable : LintRule
         && agent.Config.Map("connect").Text("ca_provider") == "vault";
 
     /// <summary>Null if the inventory doesn't show them.</summary>
-    /// <remarks>provider_vault_auth_approle.go at 02e8de99.</remarks>
+    /// <remarks>The same three files at 6c576af2.</remarks>
     private static List<string>? ListTokenDirs(Agent agent) =>
         (agent.Config["token_dirs"] is { } value ? value.AsLiteral()?.Text : "")
             ?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
