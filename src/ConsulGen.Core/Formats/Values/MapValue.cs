@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Formats;
@@ -21,18 +22,21 @@ public sealed class MapValue : Value
 
     private readonly bool _isSorted;
 
-    /// <summary>
-    /// A Bloom filter of the keys. Rules mostly ask for keys that aren't set, and this answers without reading entries.
-    /// </summary>
-    private readonly ulong _keyBits;
+    /// <summary>A hash of each key, unless there are too many. So a search reads almost no other entry.</summary>
+    private readonly KeyHashes _hashes;
+
+    private readonly bool _isLarge;
 
     private MapValue(ImmutableArray<Entry> entries, bool isSorted)
     {
         Entries = entries;
         _isSorted = isSorted;
-        foreach (var entry in entries)
+        _isLarge = entries.Length > MaxLinearSearch;
+        for (var i = 0; i < entries.Length; i++)
         {
-            _keyBits |= HashToBits(entry.Key);
+            var entry = entries[i];
+            if (!_isLarge)
+                _hashes[i] = Hash(entry.Key);
             HasPlaceholders |= entry.Value.HasPlaceholders;
             HoldsSecret |= entry.Value.HoldsSecret;
             HoldsNull |= entry.Value.HoldsNull;
@@ -151,21 +155,17 @@ public sealed class MapValue : Value
         return changed is null ? this : new MapValue(changed.DrainToImmutable(), _isSorted) { Origin = Origin };
     }
 
-    /// <summary>
-    /// Hashes a key to two of the Bloom filter's 64 bits. A shift uses only the lowest 6 bits of its count.
-    /// </summary>
-    private static ulong HashToBits(string key) =>
-        key.Length == 0 ? 0 : (1UL << (key[0] + (7 * key.Length))) | (1UL << (key[^1] + (5 * key[key.Length / 2])));
+    /// <summary>Never 0, which marks the places without an entry.</summary>
+    private static byte Hash(string key) =>
+        (byte)(key.Length == 0 ? 1 : 1 + ((key[0] + (31 * key[^1]) + (5 * key[key.Length / 2]) + key.Length) % 255));
 
     private int IndexOf(string key)
     {
-        if ((HashToBits(key) & ~_keyBits) != 0)
-            return -1;
-        var entries = Entries.AsSpan();
-        if (_isSorted && entries.Length > MaxLinearSearch)
-            return Entries.BinarySearch(new Entry(key, SourceSpan.None, this), ByKey);
-        for (var i = 0; i < entries.Length; i++)
-            if (entries[i].Key == key)
+        if (_isLarge && _isSorted)
+            return Entries.AsSpan().BinarySearch(new KeySearch(key));
+        var first = _isLarge ? 0 : ((ReadOnlySpan<byte>)_hashes).IndexOf(Hash(key));
+        for (var i = first; i >= 0 && i < Entries.Length; i++)
+            if ((_isLarge || _hashes[i] == _hashes[first]) && Entries[i].Key == key)
                 return i;
         return -1;
     }
@@ -184,5 +184,16 @@ public sealed class MapValue : Value
             if (string.CompareOrdinal(entries[i - 1].Key, entries[i].Key) > 0)
                 return false;
         return true;
+    }
+
+    [InlineArray(MaxLinearSearch)]
+    private struct KeyHashes
+    {
+        private byte _first;
+    }
+
+    private readonly struct KeySearch(string key) : IComparable<Entry>
+    {
+        public int CompareTo(Entry? other) => string.CompareOrdinal(key, other!.Key);
     }
 }
