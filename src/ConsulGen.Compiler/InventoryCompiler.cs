@@ -51,6 +51,7 @@ public static class InventoryCompiler
         var secrets = SecretFinder.Find(root);
         if (options.Lint)
         {
+            StrayPlaceholders.Report(root, findings);
             Linter.Run(topology, findings);
             CustomLinter.Run(settings.CustomRules, topology, secrets, findings);
         }

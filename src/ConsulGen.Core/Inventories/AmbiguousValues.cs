@@ -39,6 +39,17 @@ public static partial class AmbiguousValues
         }
     }
 
+    /// <summary>Reports the numbers that placeholders have brought to a place without a type.</summary>
+    /// <returns>The same value.</returns>
+    public static T ReportExpanded<T>(T expanded, FindingBag findings)
+        where T : Value
+    {
+        foreach (var scalar in expanded.Leaves().OfType<ScalarValue>())
+            if (scalar.Kind is ScalarKind.Integer or ScalarKind.Float && SpareZero().IsMatch(scalar.Spelling))
+                ReportNumber(scalar.Span, scalar.Spelling, scalar.Text, findings);
+        return expanded;
+    }
+
     /// <param name="above">Those of the mapping with this key.</param>
     private static Checks FindChecks(string key, string parent, string grandparent, Checks above) =>
         (key, parent) switch
@@ -64,12 +75,18 @@ public static partial class AmbiguousValues
                 $"Write `{(flag ? "true" : "false")}`. If you mean the text, write `\"{text}\"`."
             );
         else if (checks.HasFlag(Checks.Numbers) && value.Plain && SpareZero().IsMatch(text))
-            findings.Add(
-                Rule,
-                value.Span,
-                $"`{text.Truncate()}` is a number here, so it becomes `{CoreSchema.Resolve(value).Text}`.",
-                $"Put it in quotes. If you mean the number, write `{CoreSchema.Resolve(value).Text}`."
-            );
+            ReportNumber(value.Span, text, CoreSchema.Resolve(value).Text, findings);
+    }
+
+    private static void ReportNumber(SourceSpan span, string spelling, string number, FindingBag findings)
+    {
+        var written = span.Text.Contains("${", StringComparison.Ordinal) ? "the variable's value" : "it";
+        findings.Add(
+            Rule,
+            span,
+            $"`{spelling.Truncate()}` is a number here, so it becomes `{number}`.",
+            $"Put {written} in quotes. If you mean the number, write `{number}`."
+        );
     }
 
     /// <summary>A version such as <c>1.10</c>, or a mode such as <c>0640</c>.</summary>

@@ -81,10 +81,26 @@ public class PastedTextTests
     [InlineData("agent: { connect: { ca_config: { a: 1.10, b: 0640, c: off, d: 1.5, e: 1.0 } } }", "1.10 0640 off")]
     [InlineData("config_entries: [{ kind: service-defaults, name: a, meta: { v: 1.20, w: no } }]", "1.20")]
     [InlineData("services: { a: { connect: { sidecar_service: { proxy: { config: { b: yes } } } } } }", "yes")]
+    [InlineData("vars: { v: 1.10 }\nagent: { connect: { ca_config: { a: '${vars.v}' } } }", "'${vars.v}'")]
+    [InlineData("vars: { m: { v: 1.10, w: '1.20' } }\nagent: { connect: { ca_config: '${vars.m}' } }", "1.10")]
+    [InlineData("vars: { v: 1.10 }\nconfig_entries: [{ kind: mesh, meta: { v: '${vars.v}' } }]", "'${vars.v}'")]
+    [InlineData("vars: { v: 1.10 }\nagent: { node_meta: { v: '${vars.v}' } }\nkv: { v: '${vars.v}' }", "")]
     [InlineData("kv: { vars: no, config: 1.10 }\nservices: { vars: { tags: [no] } }", "")]
     public void a_value_that_only_looks_like_a_boolean_or_a_version_is_reported(string yaml, string expected)
     {
         var findings = Inputs.CompileExactly(yaml + Rest).Findings.Where(f => f.Rule == "ambiguous-value");
         Assert.Equal(expected, string.Join(' ', findings.Select(f => f.Span.Text)));
+    }
+
+    [Theory]
+    [InlineData("prometheus: { jobs: { a: { tags: ['${vars.tag}'] } } }", "'${vars.tag}'")]
+    [InlineData("acl: { policies: { a: { key_prefix: { '${vars.tag}/': deny } } } }", "'${vars.tag}/'")]
+    [InlineData("header: 'Ask ${hosts.s1.address}'", "'Ask ${hosts.s1.address}'")]
+    [InlineData("prometheus: { jobs: { a: { relabel_configs: [{ target_label: b, replacement: '${1}' }] } } }", "")]
+    public void a_variable_is_reported_where_nothing_replaces_it(string yaml, string expected)
+    {
+        var findings = Inputs.CompileExactly($"vars: {{ tag: a }}\n{yaml}{Rest}").Findings;
+        var reported = findings.Where(finding => finding.Rule == "invalid-placeholder");
+        Assert.Equal(expected, string.Join(' ', reported.Select(finding => finding.Span.Text)));
     }
 }

@@ -23,7 +23,8 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
 
     private IEnumerable<ConfigEntry> Entries(ImmutableArray<MapValue> written, Level level, string? datacenter) =>
         from entry in written
-        let body = EntryKeys.Instance.SpellForApi(RejectSecrets(Merge.Prune(PlaceholdersOf(level).Expand(entry))))
+        let expanded = AmbiguousValues.ReportExpanded(PlaceholdersOf(level).Expand(entry), findings)
+        let body = EntryKeys.Instance.SpellForApi(RejectSecrets(Merge.Prune(expanded)))
         where !body.IsEmpty
         select new ConfigEntry(EntryKeys.Text(body, "kind"), EntryKeys.Text(body, "name"), body, datacenter);
 
@@ -32,7 +33,8 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
 
     public IEnumerable<PreparedQuery> Queries(DatacenterEntry datacenter)
     {
-        foreach (var (name, span, value) in Expand(datacenter, datacenter.PreparedQueries).Entries)
+        var queries = AmbiguousValues.ReportExpanded(Expand(datacenter, datacenter.PreparedQueries), findings);
+        foreach (var (name, span, value) in queries.Entries)
         {
             var query = value as MapValue;
             if (!IsQueryName(name, isTemplate: query?["template"] is MapValue))

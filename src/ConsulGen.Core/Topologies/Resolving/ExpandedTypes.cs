@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
@@ -58,6 +59,7 @@ public sealed class ExpandedTypes(FindingBag findings)
             "map<string,string>" => expanded.Select(FitString),
             "map<string,list<string>>" => expanded.Select(FitStringList),
             "object" or "object<service>" or "object<check>" => Fit(declared, expanded, key.ChildPrefix ?? ""),
+            "map<string,any>" => AmbiguousValues.ReportExpanded(expanded, findings),
             _ => expanded,
         };
 
@@ -141,7 +143,7 @@ public sealed class ExpandedTypes(FindingBag findings)
             case ("map<string,list<string>>", MapValue map):
                 return map.Select(e => FitType(e.Value, "list<string>", place, inner));
             case ("any" or "map<string,any>", _):
-                return value;
+                return AmbiguousValues.ReportExpanded(value, findings);
         }
 
         var fits = type switch
