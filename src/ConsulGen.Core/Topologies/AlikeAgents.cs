@@ -7,7 +7,8 @@ namespace ConsulGen.Core.Topologies;
 
 /// <summary>
 /// Lets clients share work if they differ only in what no unit and no firewall depends on: names, addresses, look-ups,
-/// and plain services. Shared work gets an agent without these values, so it can't give one host those of another.
+/// plain services, and the files of apps. Shared work gets an agent without these values, so it can't give one host
+/// those of another.
 /// </summary>
 public sealed class AlikeAgents
 {
@@ -60,7 +61,8 @@ public sealed class AlikeAgents
         AlikeGroup FindOrAdd(Agent agent, Agent common)
         {
             var services = common.Services.Aggregate(0, (hash, one) => HashCode.Combine(hash, Hash(one.Definition)));
-            var key = HashCode.Combine(Hash(common.Config), Hash(common.Settings), services);
+            var apps = common.Apps.Aggregate(0, (hash, app) => HashCode.Combine(hash, app.Name, Hash(app.Settings)));
+            var key = HashCode.Combine(Hash(common.Config), Hash(common.Settings), services, apps);
             var recent = byHash.GetOrAdd(key, _ => []);
             if (recent.FindLast(group => AreEqual(group.Common, common)) is { } found)
                 return found;
@@ -157,7 +159,11 @@ public sealed class AlikeAgents
             Config = config,
             Settings = agent.Settings.Without("ansible_name", "ssh", "uses"),
             Services = [.. agent.Services.Where(service => !IsPlain(service)).Select(WithoutOwnValues)],
+            Apps = [.. agent.Apps.Select(WithoutOwnValues)],
         };
+
+    private static App WithoutOwnValues(App app) =>
+        new(app.Name, default, app.Preset, app.Settings.Without("files", "policy", "uses"));
 
     /// <summary>Whether a service affects only its own file, the agent's token, and the gate of a deployment.</summary>
     private static bool IsPlain(Service service) =>
@@ -204,11 +210,15 @@ public sealed class AlikeAgents
     /// Compares some properties by content, and all others through the record, so that none is forgotten.
     /// </summary>
     private static bool AreEqual(Agent a, Agent b) =>
-        a == (b with { Config = a.Config, Settings = a.Settings, Services = a.Services, Ports = a.Ports })
+        a == b with { Config = a.Config, Settings = a.Settings, Services = a.Services, Apps = a.Apps, Ports = a.Ports }
         && a.Ports.HasSameNumbers(b.Ports)
         && ValueComparison.AreEqual(a.Config, b.Config)
         && ValueComparison.AreEqual(a.Settings, b.Settings)
-        && a.Services.SequenceEqual(b.Services, AreEqual);
+        && a.Services.SequenceEqual(b.Services, AreEqual)
+        && a.Apps.SequenceEqual(b.Apps, AreEqual);
+
+    private static bool AreEqual(App a, App b) =>
+        a == b with { Settings = a.Settings } && ValueComparison.AreEqual(a.Settings, b.Settings);
 
     public static bool AreEqual(Service a, Service b) =>
         a.Id == b.Id && a.IsManaged == b.IsManaged && ValueComparison.AreEqual(a.Definition, b.Definition);

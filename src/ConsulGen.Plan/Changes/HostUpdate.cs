@@ -165,6 +165,8 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
         if (before.Alike.GroupOf(old) is not { } oldGroup || after.Alike.GroupOf(next) is not { } newGroup)
             return Compare();
         var (oldAgent, newAgent) = ((Agent)old, (Agent)next);
+        if (oldAgent.Apps.Concat(newAgent.Apps).Any(app => app.HasOwnFiles))
+            return Compare();
         // The members of a group can have different services, whose files matter as soon as anything changes.
         var isUnchanged = keys.IsEmpty && oldAgent.Services.SequenceEqual(newAgent.Services, AlikeAgents.AreEqual);
         var change = new AlikeChange(oldGroup, newGroup, string.Join('\n', keys.Select(key => key.Path)));

@@ -24,6 +24,10 @@ public class AlikeAgentsTests
     [InlineData(true, "agent: { client_addr: '127.0.0.1 ${address}' }")]
     [InlineData(true, "agent: { addresses: { https: '${address} 127.0.0.1', dns: '${address}' } }")]
     [InlineData(true, "uses: { services: ['${node_name}'] }")]
+    [InlineData(true, "apps: { patroni: { scope: main } }")]
+    [InlineData(true, "apps: { a: { user: a, files: { a.conf: { text: '{{ node_name }} ${address}' } } } }")]
+    [InlineData(true, "envoy: true\n      services: { web: { connect: { sidecar_service: {} } } }")]
+    [InlineData(false, "apps: { patroni: { scope: '${node_name}' } }")]
     [InlineData(false, "agent: { data_dir: '/opt/${node_name}' }")]
     [InlineData(true, "agent: { client_addr: '${address}' }")]
     [InlineData(false, "agent: { addresses: { http: '${address}' } }")]
@@ -128,6 +132,31 @@ public class AlikeAgentsTests
             secrets.For(web2).Select(copy => copy.Reference.Text)
         );
         Assert.Equal(["web2"], secrets.Acl[0].Tokens[^1].NodeIdentities.Select(n => n.NodeName));
+    }
+
+    [Fact]
+    public void the_plan_compares_an_own_file_of_an_app_on_each_host()
+    {
+        var plan = Planner.CreatePlan(Compile("old"), Compile("new"))!;
+
+        var changed = plan.Change.Agents.Where(agent => agent.Files.Any(file => file.Kind == FileKind.App));
+        Assert.Equal("web2", Assert.Single(changed).Agent.Name);
+
+        static Compilation Compile(string word) =>
+            Inputs.Compile(
+                $$"""
+                consul: { version: 1.21.4 }
+                datacenters:
+                  dc1:
+                    servers: { hosts: { s1: { address: 10.0.0.1 } } }
+                    clients:
+                      apps:
+                        a:
+                          user: a
+                          files: { a.conf: { text: "a {% if node_name == 'web2' %}{{word}}{% endif %}" } }
+                      hosts: { "web[1:3]": { address: "10.0.1.[1:3]" } }
+                """
+            );
     }
 
     private static string Show(Host host, Topology topology) =>

@@ -106,7 +106,7 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
             from host in topology.DeployedHosts
             let agent = host as Agent
             let ofFiles = host.CustomFiles.SelectMany(file => new[] { file.Owner, file.Group })
-            let withPrivateFiles = agent?.Apps.Where(app => agent.Acl.IsOn || !app.OwnFiles.IsEmpty) ?? []
+            let withPrivateFiles = agent?.Apps.Where(app => agent.Acl.IsOn || app.HasOwnFiles) ?? []
             from name in ofFiles.Concat(withPrivateFiles.Select(app => app.User))
             where name != "root" && name != agent?.Install.User && name != agent?.Install.Group
             select name

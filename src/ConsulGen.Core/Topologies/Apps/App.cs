@@ -26,6 +26,8 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
     internal ImmutableDictionary<string, AppTemplate> OwnFiles { get; init; } =
         ImmutableDictionary<string, AppTemplate>.Empty;
 
+    public bool HasOwnFiles => !OwnFiles.IsEmpty;
+
     internal AppTemplate? OwnPolicy { get; init; }
 
     public AclGrant Grant => new(Name, Span, Settings);
