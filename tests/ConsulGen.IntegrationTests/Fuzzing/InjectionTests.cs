@@ -17,7 +17,7 @@ public sealed partial class InjectionTests
     [Fact]
     public void no_text_in_an_inventory_becomes_anything_but_a_value()
     {
-        var cases = Sample.Choose(Cases.All("emit"), name => name, oneIn: TestRequirements.RunsSlowTests ? 1 : 4);
+        var cases = Sample.ForQuickRun(Cases.All("emit"), name => name);
         var results = (
             from name in cases
             from round in Enumerable.Range(0, 1 + (Fuzz.Count / 100))

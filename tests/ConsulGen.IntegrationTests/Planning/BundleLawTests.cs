@@ -85,7 +85,9 @@ public sealed class BundleLawTests
     [InlineData("1.22.7")]
     public void a_risk_says_restart_exactly_if_the_order_does(string version)
     {
-        var keys = AgentKeys.Instance.All.Where(key => key.IsKnownTo(ConsulVersion.Parse(version)!.Value));
+        var known = AgentKeys.Instance.All.Where(key => key.IsKnownTo(ConsulVersion.Parse(version)!.Value));
+        var oneIn = TestRequirements.RunsSlowTests ? 1 : 10;
+        var keys = Sample.Choose(known, key => key.Path, oneIn);
         var problems = new List<string>();
         var outcomes = new List<bool>();
         foreach (var key in keys.Where(key => key is { IsInternal: false, IsSecret: false, Type: not "object" }))
@@ -111,8 +113,8 @@ public sealed class BundleLawTests
         }
 
         Assert.True(problems.Count == 0, string.Join('\n', problems));
-        Assert.InRange(outcomes.Count(restarts => restarts), 100, int.MaxValue);
-        Assert.InRange(outcomes.Count(restarts => !restarts), 20, int.MaxValue);
+        Assert.InRange(outcomes.Count(restarts => restarts), 100 / oneIn, int.MaxValue);
+        Assert.InRange(outcomes.Count(restarts => !restarts), 20 / oneIn, int.MaxValue);
     }
 
     private static bool HasUnknownCause(UncheckedChange part) =>

@@ -5,10 +5,11 @@ public sealed class PlanLengthTests
 {
     private const int MaxLines = 30;
 
-    public static TheoryData<int, int> Sizes => new() { { 1, 2 }, { 1, 4997 }, { 5, 997 } };
+    public static TheoryData<int, int> Sizes =>
+        TestRequirements.RunsSlowTests ? new() { { 1, 2 }, { 1, 4997 }, { 5, 997 } } : new() { { 1, 2 }, { 5, 47 } };
 
     [Theory]
-    [SampleData(nameof(Sizes))]
+    [MemberData(nameof(Sizes))]
     public void routine_changes_fit_on_one_screen(int datacenters, int clients)
     {
         var old = $$"""
