@@ -17,8 +17,8 @@ consulgen:
   after_script: []
   services: []
   variables:
-    # To build ConsulGen from source, use an image with the .NET 10 SDK.
-    CONSULGEN_IMAGE: mcr.microsoft.com/dotnet/sdk:10.0
+    # To build ConsulGen from source, use an image with the .NET 11 SDK.
+    CONSULGEN_IMAGE: mcr.microsoft.com/dotnet/sdk:11.0
     # The URL of your copy of ConsulGen, and a tag, a branch or a whole commit hash in it.
     CONSULGEN_SOURCE: ''
     CONSULGEN_REVISION: ''

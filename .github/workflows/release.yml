@@ -40,7 +40,7 @@ jobs:
           - system: linux-musl-x64
             runtime: linux-musl-x64
             machine: ubuntu-24.04
-            image: mcr.microsoft.com/dotnet/sdk:10.0-alpine
+            image: mcr.microsoft.com/dotnet/sdk:11.0-alpine
           - { system: macos-arm64, runtime: osx-arm64, machine: macos-15 }
           - { system: macos-x64, runtime: osx-x64, machine: macos-15-intel }
           - { system: windows-x64, runtime: win-x64, machine: windows-2025 }

@@ -23,7 +23,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       - uses: actions/setup-node@v5
-        with: { node-version: 22 }
+        with: { node-version: 26 }
       # .ci/install installs ansible-lint and actionlint with it.
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none }

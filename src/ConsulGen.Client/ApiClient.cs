@@ -167,7 +167,7 @@ public sealed class ApiClient : IDisposable
                 throw await DescribeRefusal(response.StatusCode, path, body, timeout.Token);
             if (response.Headers.Contains("X-Consul-Results-Filtered-By-ACLs"))
                 throw new ApiException($"The token's rules hide a part of {path}.", HttpStatusCode.Forbidden);
-            return await JsonSerializer.DeserializeAsync(body, Json.For<T>(), timeout.Token)
+            return await JsonSerializer.DeserializeAsync(body, Json.GetTypeInfo<T>(), timeout.Token)
                 ?? throw new JsonException();
         }
         catch (Exception e) when (Describe(e, path) is { } problem)

@@ -26,6 +26,9 @@ internal enum Needs
     /// <summary>A user who isn't root, because root can write everywhere.</summary>
     UnixUser,
 
+    /// <summary>The program of <see cref="Tool.Native"/>.</summary>
+    NativeProgram,
+
     /// <summary>Many seconds, on Linux.</summary>
     Time,
 
@@ -109,6 +112,7 @@ internal sealed class TestRequirements(Needs needs, string[] programs)
             Needs.Engine when OperatingSystem.IsWindows() => "the engine doesn't run on Windows",
             Needs.Unix or Needs.UnixUser when OperatingSystem.IsWindows() => "this is not Unix",
             Needs.UnixUser when Environment.IsPrivilegedProcess => "root may write everywhere",
+            Needs.NativeProgram when Tool.Native is null => "no native program: set CONSULGEN_NATIVE",
             Needs.PackageUnits when !Directory.Exists(PackageUnits) => "no units of packages: run .ci/install",
             Needs.Node when !Directory.Exists($"{NodeModules}/node_modules") => "no packages of Node: see tests/node",
             Needs.Consul when ConsulBinaries.All.Count == 0 => "no Consul: set CONSUL_BIN or CONSUL_BIN_DIR",

@@ -1,11 +1,11 @@
-// usage: node dashboard.cjs MODULES < [dashboard]; prints what Grafana's own types say against them, a line each.
+// usage: node dashboard.cjs MODULES < [dashboard]; prints what Grafana's own types say against them.
 'use strict';
 
-const { readFileSync } = require('node:fs');
-const { createRequire } = require('node:module');
-const { join } = require('node:path');
+const { spawnSync } = require('node:child_process');
+const { mkdtempDisposableSync, readFileSync, writeFileSync } = require('node:fs');
+const { join, resolve } = require('node:path');
 
-const ts = createRequire(`${process.argv[2]}/`)('typescript');
+const modules = resolve(process.argv[2]);
 
 // JSON has the texts of enumerations, which TypeScript takes for others.
 const head = `
@@ -27,13 +27,12 @@ function typed(dashboard, i) {
   return lines.join('\n');
 }
 
-const file = join(process.argv[2], 'dashboards.ts');
-const text = head + JSON.parse(readFileSync(0, 'utf8')).map(typed).join('\n');
-const settings = { strict: true, noEmit: true, skipLibCheck: true, module: ts.ModuleKind.ESNext, moduleResolution: ts.ModuleResolutionKind.Bundler, types: [] };
-const host = ts.createCompilerHost(settings);
-const read = host.getSourceFile;
-host.getSourceFile = (name, ...rest) => (name === file ? ts.createSourceFile(name, text, ts.ScriptTarget.ESNext) : read(name, ...rest));
-host.fileExists = (name) => name === file || ts.sys.fileExists(name);
-for (const problem of ts.getPreEmitDiagnostics(ts.createProgram([file], settings, host))) {
-  console.log(ts.flattenDiagnosticMessageText(problem.messageText, ' '));
-}
+// The imports are found only from below the modules.
+using directory = mkdtempDisposableSync(join(modules, 'dashboards-'));
+const file = join(directory.path, 'dashboards.ts');
+writeFileSync(file, head + JSON.parse(readFileSync(0, 'utf8')).map(typed).join('\n'));
+const compiler = join(modules, 'node_modules/typescript/bin/tsc');
+const settings = ['--strict', '--noEmit', '--skipLibCheck', '--module', 'esnext', '--moduleResolution', 'bundler'];
+const { status, stdout, stderr } = spawnSync(process.execPath, [compiler, ...settings, file], { encoding: 'utf8' });
+if (status !== 0 && stdout === '') throw new Error(stderr);
+process.stdout.write(stdout);

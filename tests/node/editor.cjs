@@ -12,7 +12,7 @@ const file = process.argv[3];
 
 async function main() {
   const asked = JSON.parse(readFileSync(0, 'utf8'));
-  const { getLanguageService } = from('yaml-language-server/out/server/src/languageservice/yamlLanguageService');
+  const { getLanguageService } = from('yaml-language-server/out/src/languageservice/yamlLanguageService');
   const { TextDocument } = from('vscode-languageserver-textdocument');
   const service = getLanguageService({
     schemaRequestService: async (uri) => readFileSync(fileURLToPath(uri), 'utf8'),

@@ -39,7 +39,7 @@ internal static class JsonText
             if (rune.IsBmp && ForbiddenCharacters.IndexIn([(char)rune.Value], allowLineFeed: true) >= 0)
                 escaped.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:X4}");
             else
-                escaped.Append(rune.ToString());
+                escaped.Append(rune);
         return escaped.ToString();
     }
 

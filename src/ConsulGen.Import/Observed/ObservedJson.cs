@@ -26,7 +26,7 @@ public static class ObservedJson
 
     /// <summary>Writes the file of <c>audit --save</c>: JSON in UTF-8, with a line feed at its end.</summary>
     public static byte[] Write(ObservedCluster cluster) =>
-        [.. JsonSerializer.SerializeToUtf8Bytes(cluster, CreateOptions().For<ObservedCluster>()), (byte)'\n'];
+        [.. JsonSerializer.SerializeToUtf8Bytes(cluster, CreateOptions().GetTypeInfo<ObservedCluster>()), (byte)'\n'];
 
     /// <summary>
     /// Parses the file of <c>audit --save</c>. Null if <see cref="Write"/> of this version didn't write the bytes.
@@ -37,7 +37,7 @@ public static class ObservedJson
         options.AllowDuplicateProperties = false;
         try
         {
-            var cluster = JsonSerializer.Deserialize(json, options.For<ObservedCluster>());
+            var cluster = JsonSerializer.Deserialize(json, options.GetTypeInfo<ObservedCluster>());
             // The parser doesn't decode the texts of free-form JSON. Writing each entry makes a broken text fail now,
             // and not later.
             foreach (var entry in cluster?.ConfigEntries.Value ?? [])
@@ -49,9 +49,6 @@ public static class ObservedJson
             return null;
         }
     }
-
-    public static JsonTypeInfo<T> For<T>(this JsonSerializerOptions options) =>
-        (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
 
     /// <summary>
     /// Rejects null items in lists and maps. The serializer itself checks only the annotations of properties.

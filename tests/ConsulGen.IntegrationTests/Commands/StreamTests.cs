@@ -12,7 +12,8 @@ public sealed class StreamTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [ConditionalFact(Needs.Unix)]
+    /// <summary>The runtime of .NET 11.0.0 starts no other form of a program without standard input.</summary>
+    [ConditionalFact(Needs.NativeProgram)]
     public void closed_standard_input_counts_as_empty()
     {
         Assert.Equal((0, ""), Code(Shell("--version <&-")));
@@ -67,7 +68,8 @@ public sealed class StreamTests : IDisposable
     [ConditionalFact(Needs.Unix)]
     public void a_build_with_closed_streams_writes_the_same_files()
     {
-        Assert.Equal(0, Shell("build x.yml -o all <&- >&- 2>&-").ExitCode);
+        var input = Tool.Native is null ? "" : "<&-";
+        Assert.Equal(0, Shell($"build x.yml -o all {input} >&- 2>&-").ExitCode);
         Assert.Equal(0, Shell("build x.yml -o all --check").ExitCode);
     }
 

@@ -134,7 +134,7 @@ public class DashboardTests
     }
 
     private static List<JsonElement> Panels(string bundle) =>
-        [.. JsonDocument.Parse(File.ReadAllText(PathOf(bundle))).RootElement.GetProperty("panels").EnumerateArray()];
+        [.. JsonElement.Parse(File.ReadAllText(PathOf(bundle))).GetProperty("panels").EnumerateArray()];
 
     private static int Number(JsonElement element, string name) => element.GetProperty(name).GetInt32();
 

@@ -190,7 +190,7 @@ public sealed partial class InjectionTests
     private static IEnumerable<string>? AllValues(BundleFile file) =>
         Path.GetExtension(file.Path) switch
         {
-            ".json" => OfJson(JsonDocument.Parse(file.Text).RootElement).Where(v => !ShortHash().IsMatch(v)),
+            ".json" => OfJson(JsonElement.Parse(file.Text)).Where(v => !ShortHash().IsMatch(v)),
             ".hcl" => OfValue(HasBlocks(file) ? ReadWithBlocks(file) : HclReader.Read(file.Text)),
             ".yml" or ".yaml" => OfYaml(file.Text),
             _ => null,

@@ -39,7 +39,7 @@ public sealed partial class ReportReaderTests
 
     private static string Report(string yaml, string format) => Tool.RunWith(yaml, "lint", "-", "--format", format).Out;
 
-    private static JsonElement Root(string json) => JsonDocument.Parse(json).RootElement;
+    private static JsonElement Root(string json) => JsonElement.Parse(json);
 
     [GeneratedRegex("^<stdin>:[0-9]+:[0-9]+: (error|warning|info) [a-z0-9-]+: ")]
     private static partial Regex Heading();

@@ -16,7 +16,8 @@ public class LocationTests
     public void a_path_has_one_form(string path, string plain, string uri)
     {
         Assert.Equal((plain, uri), (ReportPath.Plain(path), ReportPath.Uri(plain)));
-        Assert.True(Uri.IsWellFormedUriString(uri, UriKind.RelativeOrAbsolute));
+        Assert.Matches("^([A-Za-z0-9._~:/-]|%[0-9A-F]{2})+$", uri);
+        Assert.EndsWith(plain, Uri.UnescapeDataString(uri), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -324,7 +324,7 @@ internal static class HclLiterals
             if (code <= char.MaxValue)
                 result.Append((char)code);
             else if (Rune.IsValid(code))
-                result.Append(new Rune(code).ToString());
+                result.Append(new Rune(code));
             else
                 throw UnknownEscape();
             return 2 + digits;
