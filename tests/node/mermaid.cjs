@@ -1,5 +1,5 @@
 // usage: node mermaid.cjs MODULES < [diagram, ...]
-// Prints the labels of each flowchart's nodes and subgraphs, as a browser shows them, and the number of its edges.
+// Prints the labels of each flowchart's nodes and subgraphs, as Mermaid draws them, and the number of its edges.
 'use strict';
 
 const { readFileSync } = require('node:fs');
@@ -8,25 +8,20 @@ const { createRequire } = require('node:module');
 const from = createRequire(`${process.argv[2]}/`);
 const { JSDOM } = from('jsdom');
 
-// Mermaid needs a DOM to sanitize labels.
-globalThis.window = new JSDOM('').window;
-globalThis.document = window.document;
-
 function show(label) {
-  const element = document.createElement('div');
-  // Until it has rendered a label, Mermaid keeps its entity codes between these marks.
-  element.innerHTML = label.replaceAll('<br>', '\n').replace(/ﬂ°°(\d+)¶ß/g, '&#$1;');
-  return element.textContent;
+  const lines = label.children.length > 0 ? [...label.children] : [label];
+  return lines.map((line) => line.textContent).join('\n');
 }
 
 async function main() {
   const mermaid = (await import(from.resolve('mermaid'))).default;
+  mermaid.initialize({ flowchart: { wrappingWidth: 1000 } });
   const charts = [];
   for (const text of JSON.parse(readFileSync(0, 'utf8'))) {
-    await mermaid.parse(text);
-    const { db } = await mermaid.mermaidAPI.getDiagramFromText(text);
-    const { nodes, edges } = db.getData();
-    charts.push({ labels: nodes.map((node) => show(node.label)), edges: edges.length });
+    const { svg } = await mermaid.render('chart', text);
+    const { document } = new JSDOM(svg, { contentType: 'image/svg+xml' }).window;
+    const labels = [...document.querySelectorAll('.node text, .cluster text')].map(show);
+    charts.push({ labels, edges: document.querySelectorAll('.edge').length });
   }
   console.log(JSON.stringify(charts));
 }
