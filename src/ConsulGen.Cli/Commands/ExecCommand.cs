@@ -68,7 +68,7 @@ internal static class ExecCommand
             process.WaitForExit();
             return process.ExitCode;
 
-            void PassOn(PosixSignalContext signal) => NativeMethods.SendSignal(process.Id, signal.Signal);
+            void PassOn(PosixSignalContext signal) => process.Signal(signal.Signal);
         }
         catch (Win32Exception e)
         {

@@ -76,10 +76,6 @@ internal static class NativeMethods
     /// <exception cref="IOException">The disk has failed, or is full.</exception>
     public static bool TrySync(string path, bool wholeFileSystem) => TryOnLinux(() => Sync(path, wholeFileSystem));
 
-    /// <param name="signal">SIGHUP or SIGTERM, whose numbers are the same on all systems.</param>
-    public static void SendSignal(int process, PosixSignal signal) =>
-        _ = Kill(process, signal == PosixSignal.SIGHUP ? 1 : 15);
-
     private static int Sync(string path, bool wholeFileSystem)
     {
         const int ReadOnly = 0; // O_RDONLY
@@ -124,9 +120,6 @@ internal static class NativeMethods
 
     [DllImport("libc", EntryPoint = "syncfs", SetLastError = true)]
     private static extern int SyncFileSystem(SafeFileHandle file);
-
-    [DllImport("libc", EntryPoint = "kill")]
-    private static extern int Kill(int process, int signal);
 
     [DllImport("libc", EntryPoint = "statx")]
     private static extern int StatX(int directory, byte[] path, int flags, uint mask, [Out] ushort[] status);
