@@ -3,7 +3,7 @@ namespace ConsulGen.Regenerate;
 /// <summary>The values that the engine shares with the C#. It needs most of them before it reads a bundle.</summary>
 internal static class EngineConstants
 {
-    public const string Path = "src/ConsulGen.Deploy/consulgen_deploy/model/constants.py";
+    public const string Path = "src/engine/consulgen_deploy/model/constants.py";
 
     public static string Text =>
         $""""

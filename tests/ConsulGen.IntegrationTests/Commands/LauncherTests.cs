@@ -507,7 +507,7 @@ public sealed class LauncherTests : IDisposable
 
     private ProgramResult Execute(string[] command, (string, string)[] environment)
     {
-        string[] modules = ["src/ConsulGen.Deploy", "tests/ConsulGen.Deploy.Tests"];
+        string[] modules = ["src/engine", "tests/engine"];
         return Support.Run.Program(
             "env",
             // Tests that a shell has started in the background would pass on that they ignore these signals.

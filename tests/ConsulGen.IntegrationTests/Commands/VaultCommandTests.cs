@@ -14,7 +14,7 @@ public sealed class VaultCommandTests
             "bash",
             ["-c", Script],
             directory: scratch.Path,
-            environment: [("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")), .. EnginePython.BytecodeVariables]
+            environment: [("PYTHONPATH", Repository.PathOf("src/engine")), .. EnginePython.BytecodeVariables]
         );
 
         Assert.Equal("one} 1\ntwo} 2\nthree} 3\nfour} 4\nfive} 4\n", ran.Out + ran.Error);
@@ -29,7 +29,7 @@ public sealed class VaultCommandTests
             "bash",
             ["-euc", TestScript.Read("vault/find-accessor.sh"), "bash", .. Tool.Program],
             directory: scratch.Path,
-            environment: [("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")), .. EnginePython.BytecodeVariables]
+            environment: [("PYTHONPATH", Repository.PathOf("src/engine")), .. EnginePython.BytecodeVariables]
         );
 
         Assert.Equal("decrypted: state.key\nis right: True\n", ran.Out + ran.Error);

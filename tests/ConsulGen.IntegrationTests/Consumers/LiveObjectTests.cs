@@ -17,7 +17,7 @@ public sealed class LiveObjectTests
             minutes: 15,
             environment:
             [
-                ("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")),
+                ("PYTHONPATH", Repository.PathOf("src/engine")),
                 ("CONSUL_BIN", ConsulBinaries.Path(version)),
             ]
         );

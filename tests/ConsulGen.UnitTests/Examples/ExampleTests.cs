@@ -103,7 +103,7 @@ public class ExampleTests
         var bundle = Inputs.Build(
             "{ deploy: { vendor: true }, datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } } }"
         );
-        var source = Repository.PathOf("src/ConsulGen.Deploy");
+        var source = Repository.PathOf("src/engine");
         var modules = Directory.GetFiles($"{source}/consulgen_deploy", "*.py", SearchOption.AllDirectories);
 
         foreach (var file in modules.Append($"{source}/site.yml"))

@@ -6,7 +6,7 @@ namespace ConsulGen.Tests.Install;
 /// </summary>
 public sealed partial class InstallConfTests
 {
-    private const string Host = "src/ConsulGen.Deploy/host";
+    private const string Host = "src/engine/host";
 
     private static readonly Dictionary<string, KeyRow> Keys = File.ReadLines(
             Repository.PathOf($"{Host}/install-conf.tsv")

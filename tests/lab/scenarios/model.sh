@@ -11,5 +11,5 @@ build first
 edit 's/rack: a/rack: b/' && build reload
 edit 's/^agent:/&\n  disable_coordinates: true/' && build restart
 edit 's/\(server1\|web1\): { /&agent: { node_name: new-\1 }, /' && build moved
-PYTHONPATH=$tests/../src/ConsulGen.Deploy python3 -B "$tests/ConsulGen.Deploy.Tests/compare_installer.py" \
+PYTHONPATH=$tests/../src/engine python3 -B "$tests/engine/compare_installer.py" \
     "$HOME/secrets" "$HOME"/{first,reload,restart,moved}/prod

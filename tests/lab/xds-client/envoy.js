@@ -1,6 +1,6 @@
 // Stands in for Envoy in the lab. It connects to the agent with the address and token of its bootstrap, speaks delta
 // xDS, prints what it receives, and opens the ports of its listeners. It forwards no connection. It rejects a port
-// or a file that it can't open, and its admin port answers as in ConsulGen.Deploy.Tests/envoy-answers.txt.
+// or a file that it can't open, and its admin port answers as in tests/engine/envoy-answers.txt.
 //
 //   node envoy.js --compile             translates Envoy's protocol files, once
 //   node envoy.js --config-path FILE    as `consul connect envoy` starts it

@@ -11,7 +11,7 @@ import time
 import unittest
 from pathlib import Path
 
-PARTS = Path(__file__).resolve().parents[2] / "src/ConsulGen.Deploy/host"
+PARTS = Path(__file__).resolve().parents[2] / "src/engine/host"
 
 
 def run_bash(script: str, text: str = "") -> str:

@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-ENGINE = HERE.parents[1] / "src/ConsulGen.Deploy"
+ENGINE = HERE.parents[1] / "src/engine"
 
 
 def main() -> int:

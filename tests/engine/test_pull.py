@@ -14,7 +14,7 @@ RENEWS_OTHER_LOCK = "holder_of[other]=other; after_sleep() { index_of[other]=$SE
 def decide(setup: str, command: str) -> tuple[str, int]:
     """Returns "yes" or the obstacle, and the seconds that have passed."""
     arguments = ["bash", str(TESTS / "fake-cluster.sh"), f"{setup}\ndecide {command}"]
-    parts = TESTS.parents[1] / "src/ConsulGen.Deploy/host"
+    parts = TESTS.parents[1] / "src/engine/host"
     result = subprocess.run(arguments, cwd=parts, capture_output=True, text=True, timeout=120, check=False)
     assert result.returncode == 0, result.stderr
     seconds, answer = result.stdout.strip().split(" ", 1)

@@ -1,4 +1,4 @@
-"""Usage, in tests/ConsulGen.Deploy.Tests: PYTHONPATH=../../src/ConsulGen.Deploy python3 -m simulator DIRECTORY
+"""Usage, in tests/engine: PYTHONPATH=../../src/engine python3 -m simulator DIRECTORY
 
 DIRECTORY has the bundles. `run.py --fixtures DIR` builds them into DIR/simulator.
 """
