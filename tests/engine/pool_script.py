@@ -1,8 +1,8 @@
-"""Imports consul_pool.py, which is one of the generator's files, and no part of the engine's package."""
+"""Imports consul_pool.py, which runs alone on the machines of pools, and is no part of the engine's package."""
 
 import importlib
 import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "src/ConsulGen.Core/Bundles/Pools"))
+sys.path.append(str(Path(__file__).resolve().parents[2] / "src/engine/pool"))
 consul_pool = importlib.import_module("consul_pool")

@@ -64,7 +64,7 @@ public sealed record LevelKey(
 
     private static LevelKey AddMarks(LevelKey key)
     {
-        var trait = InventorySchema.CompactFile.GetProperty("definitions").GetProperty("trait");
+        var trait = InventorySchema.File.GetProperty("definitions").GetProperty("trait");
         var schema = trait.GetProperty("properties").GetProperty(key.Name);
         if (schema.TryGetProperty("x-in-no-file", out var reason))
             return key with { IsInNoFile = true, NoRestartReason = reason.GetString() };
@@ -79,7 +79,7 @@ public sealed record LevelKey(
     /// </summary>
     private static IEnumerable<LevelKey> ReadCopiedKeys()
     {
-        var definitions = InventorySchema.CompactFile.GetProperty("definitions");
+        var definitions = InventorySchema.File.GetProperty("definitions");
         foreach (var key in definitions.GetProperty("trait").GetProperty("properties").EnumerateObject())
         {
             if (key.Name is "traits" or HostsFrom.Key || WithReader.Any(known => known.Name == key.Name))

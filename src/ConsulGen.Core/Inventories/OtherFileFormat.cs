@@ -54,7 +54,7 @@ public static partial class OtherFileFormat
         if (root["all"] is YamlMapping all && (all["children"] ?? all["hosts"]) is not null)
             return ("an Ansible inventory", "To take its hosts, run `consulgen init prod.yml --from FILE`.");
 
-        var schema = InventorySchema.CompactFile;
+        var schema = InventorySchema.File;
         var known = schema.GetProperty("properties").EnumerateObject().Select(p => p.Name).ToHashSet();
         var agentKeys = schema.GetProperty("definitions").GetProperty("agent").GetProperty("properties");
         if (keys.All(k => agentKeys.TryGetProperty(k, out _)) && !keys.IsSubsetOf(known))

@@ -48,12 +48,12 @@ public sealed partial class LayerTests
     }
 
     [Fact]
-    public void the_generator_takes_only_the_schema_from_other_directories()
+    public void the_generator_takes_only_the_schema_and_the_script_of_pools_from_other_directories()
     {
         var files = GeneratorProjects.SelectMany(project => ListItems(project, "EmbeddedResource", "Compile"));
 
         Assert.Equal(
-            ["../../schemas/inventory.schema.json"],
+            ["../../schemas/inventory.schema.json", "../engine/pool/consul_pool.py"],
             files.Where(file => file.Contains("..", StringComparison.Ordinal))
         );
     }

@@ -13,8 +13,8 @@ public sealed class InventorySchema
 {
     private const string FileName = "inventory.schema.json";
 
-    private static readonly Lazy<JsonElement> ParsedFile = new(() => ParseResource(FileName));
-    private static readonly Lazy<JsonElement> ParsedCompactFile = new(() => ParseResource("compact.schema.json"));
+    private static readonly Lazy<JsonElement> ParsedFile =
+        new(() => JsonDocument.Parse(Resources.Bytes(FileName)).RootElement);
 
     private readonly JsonElement _definitions;
     private readonly Dictionary<string, JsonSchema> _read = [];
@@ -22,18 +22,15 @@ public sealed class InventorySchema
     /// <summary>Not thread-safe, because it keeps the parts that it has read.</summary>
     public InventorySchema()
     {
-        _definitions = CompactFile.GetProperty("definitions");
-        Root = Read(CompactFile);
+        _definitions = File.GetProperty("definitions");
+        Root = Read(File);
     }
 
     /// <summary>The schema file, for <c>consulgen schema</c>.</summary>
     public static string FileText => Resources.Text(FileName);
 
-    /// <summary>The schema file with its descriptions and examples, for <c>consulgen explain</c>.</summary>
+    /// <summary>The parsed schema file, with its descriptions and examples.</summary>
     public static JsonElement File => ParsedFile.Value;
-
-    /// <summary>The same without the parts for people and editors, which are four fifths of the file.</summary>
-    public static JsonElement CompactFile => ParsedCompactFile.Value;
 
     public JsonSchema Root { get; }
 
@@ -54,7 +51,7 @@ public sealed class InventorySchema
 
     private static JsonElement Find(string path)
     {
-        var schema = CompactFile;
+        var schema = File;
         foreach (var key in path.Split('.'))
         {
             schema = key == SchemaPlace.AnyName
@@ -67,10 +64,8 @@ public sealed class InventorySchema
 
     private static JsonElement Resolve(JsonElement schema) =>
         schema.TryGetProperty("$ref", out var reference)
-            ? CompactFile.GetProperty("definitions").GetProperty(NameOf(reference))
+            ? File.GetProperty("definitions").GetProperty(NameOf(reference))
             : schema;
-
-    private static JsonElement ParseResource(string name) => JsonDocument.Parse(Resources.Bytes(name)).RootElement;
 
     private JsonSchema Read(JsonElement json)
     {
@@ -141,6 +136,9 @@ public sealed class InventorySchema
                 break;
             case "deprecated":
                 schema.IsDeprecated = value.GetBoolean();
+                break;
+            // These are for editors. The lint rules check the same as allOf and $defs, and have better messages.
+            case "$comment" or "$defs" or "$schema" or "allOf" or "default" or "description" or "examples" or "title":
                 break;
             default:
                 if (keyword != "definitions" && !IsOwn(keyword))
