@@ -75,7 +75,7 @@ public static class InventoryCompiler
             Inventory = inventory,
             Topology = topology,
             Source = new InventorySource(root, files, secrets.Spans),
-            HostExports = [.. document.HostExports],
+            HostExports = reported.Any(RefusesVariable) ? [] : [.. document.HostExports],
             AnsibleExports = [.. document.AnsibleExports],
             Files = [.. usedFiles.DistinctBy(file => file.Location)],
             Secrets = secrets,
@@ -173,6 +173,9 @@ public static class InventoryCompiler
                     : "Move it beside the inventory's other files with such a name, or out of the directory."
             );
     }
+
+    private static bool RefusesVariable(Finding finding) =>
+        finding is { Rule: EncryptedVariables.Rule, Severity: Severity.Error };
 
     /// <returns>Whether it found a problem.</returns>
     private static bool ReportBundleProblems(Topology topology, List<WrittenSecret> secrets, FindingBag findings) =>

@@ -310,6 +310,7 @@ public static class RuleCatalog
         new("config-syntax"),
         new("duplicate-key"),
         new("empty-value"),
+        new("encrypted-variable") { IsNewError = true, AllowsBuild = true },
         new("forbidden-character"),
         new("invalid-acl-rule"),
         new("invalid-address"),

@@ -41,6 +41,19 @@ internal static class Inputs
             """
         ),
         new(
+            "encrypted.json",
+            """
+            {
+              "_meta": { "encrypted_variables": ["ansible_host", "database"], "hostvars": {
+                "node1": { "ansible_host": "10.0.0.1", "database": "shop" },
+                "node2": { "ansible_host": "10.0.0.2" },
+                "node3": { "ansible_host": "10.0.0.3" }
+              } },
+              "consul": { "hosts": ["node1", "node2", "node3"] }
+            }
+            """
+        ),
+        new(
             "roles.json",
             """
             {

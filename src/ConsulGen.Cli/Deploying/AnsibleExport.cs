@@ -6,6 +6,7 @@ namespace ConsulGen.Cli;
 internal static class AnsibleExport
 {
     /// <summary>Returns the output of <c>ansible-inventory --list</c>, which can contain secrets.</summary>
+    /// <remarks>It adds the names of the variables that come from encrypted files.</remarks>
     /// <param name="vaultPasswordFile">Null for Ansible's own setting.</param>
     /// <exception cref="DeployException">Ansible is missing, or can't read the inventory.</exception>
     public static string Run(string path, string? vaultPasswordFile, CliContext context)
@@ -29,7 +30,7 @@ internal static class AnsibleExport
         // A warning can mean that Ansible has skipped some hosts.
         if (result.Error.Length > 0)
             context.Error.Write($"Ansible says about {path}:\n{result.Error}\n");
-        return result.Output;
+        return AnsibleVaultFiles.MarkVariables(result.Output, UserPath.ExpandHome(path), vaultPasswordFile, context);
     }
 
     private static string Explain(ExternalProgram.Result result)

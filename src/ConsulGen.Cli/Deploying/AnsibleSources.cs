@@ -9,7 +9,7 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal sealed class AnsibleSources
 {
-    private static readonly string[] VariableDirectories = ["group_vars", "host_vars"];
+    public static readonly ImmutableArray<string> VariableDirectories = ["group_vars", "host_vars"];
 
     private readonly Compilation _inventory;
     private readonly string _output;

@@ -9,7 +9,10 @@ public class RuleDescriptor(string? name = null) : DocumentedRule(name)
     /// Whether an inventory can ignore the rule or change its severity. False if the inventory can't be built with such
     /// a finding.
     /// </summary>
-    public virtual bool IsConfigurable => Severity != Severity.Error;
+    public virtual bool IsConfigurable => AllowsBuild || Severity != Severity.Error;
+
+    /// <summary>Whether a bundle can be built despite this error of a reader, so that the user may ignore it.</summary>
+    public bool AllowsBuild { get; init; }
 
     /// <summary>Whether the rule is off except in the production profile or with an explicit severity.</summary>
     public virtual bool IsForProduction => false;

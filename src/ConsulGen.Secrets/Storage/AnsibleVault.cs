@@ -20,6 +20,9 @@ public sealed class AnsibleVault(IVaultPasswords passwords, IProgressReporter? p
 
     private readonly IVaultPasswords _passwords = passwords;
 
+    /// <summary>The password that was right last. Trying it first saves a key derivation for each wrong one.</summary>
+    private volatile byte[]? _lastPassword;
+
     public static bool IsEncrypted(string text) => text.StartsWith("$ANSIBLE_VAULT;", StringComparison.Ordinal);
 
     /// <summary>Whether an encrypted file has all its parts. Only the password shows other damage.</summary>
@@ -37,16 +40,32 @@ public sealed class AnsibleVault(IVaultPasswords passwords, IProgressReporter? p
             );
         if (Parse(text) is not var (salt, signature, data))
             throw SecretsException.Damaged(file);
-        foreach (var password in vault._passwords.ReadAll())
+        foreach (var password in vault.ListPasswords())
         {
             var (cipherKey, signingKey, counter) = DeriveKeys(password, salt);
             if (!CryptographicOperations.FixedTimeEquals(HMACSHA256.HashData(signingKey, data), signature))
                 continue;
+            vault._lastPassword = password;
             var padded = ApplyCounterMode(data, cipherKey, counter);
             return Encoding.UTF8.GetString(padded, 0, Math.Max(0, padded.Length - padded[^1]));
         }
 
         throw new SecretsException($"Can't decrypt {file}. The Vault password is wrong, or the file is damaged.");
+    }
+
+    /// <summary>Like <see cref="Decrypt"/>, on all processors. Returns the texts in the same order.</summary>
+    /// <exception cref="SecretsException">No password is right, or a file is damaged.</exception>
+    public static string[] DecryptAll(AnsibleVault? vault, List<(string File, string Text)> files)
+    {
+        var texts = new string[files.Count];
+        if (files.Count == 0)
+            return texts;
+        // The first file may ask for the password, and shows which one is right.
+        texts[0] = Decrypt(vault, files[0].Text, files[0].File);
+        ParallelWork.For(files.Count - 1, portion: 1, action: i =>
+            texts[i + 1] = Decrypt(vault, files[i + 1].Text, files[i + 1].File)
+        );
+        return texts;
     }
 
     /// <summary>The encrypted texts, in the same order. Each takes about 10 ms of one processor.</summary>
@@ -67,6 +86,9 @@ public sealed class AnsibleVault(IVaultPasswords passwords, IProgressReporter? p
         });
         return encrypted;
     }
+
+    private IEnumerable<byte[]> ListPasswords() =>
+        _lastPassword is { } last ? _passwords.ReadAll().Prepend(last).Distinct() : _passwords.ReadAll();
 
     private static string CreatePayload(string text, byte[] password)
     {

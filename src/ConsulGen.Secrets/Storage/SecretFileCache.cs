@@ -83,16 +83,8 @@ internal sealed partial class SecretFileCache(IReadOnlyDirectory directory, Ansi
     public void DecryptAhead(IEnumerable<string> files)
     {
         var encrypted = files.Except(_texts.Keys).Where(file => IsEncrypted(file) && !HasConflict(file)).ToList();
-        if (encrypted.Count == 0)
-            return;
-        // The first file may ask for the password, and shows whether it is right.
-        ReadText(encrypted[0]);
-        var others = encrypted[1..];
-        var texts = new string[others.Count];
-        ParallelWork.For(others.Count, portion: 1, action: i =>
-            texts[i] = AnsibleVault.Decrypt(vault, _raw[others[i]]!, Describe(others[i]))
-        );
-        foreach (var (file, text) in others.Zip(texts))
+        var texts = AnsibleVault.DecryptAll(vault, encrypted.ConvertAll(file => (Describe(file), _raw[file]!)));
+        foreach (var (file, text) in encrypted.Zip(texts))
             _texts[file] = text.TrimEnd('\n');
     }
 

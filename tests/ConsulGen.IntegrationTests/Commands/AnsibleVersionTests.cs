@@ -114,6 +114,25 @@ public sealed class AnsibleVersionTests : IDisposable
         Assert.Equal("""{"s1":{"ansible_host":"192.0.2.1","zone":"eu-west-1a"}}""", variables.ToJsonString());
     }
 
+    [ConditionalFact("ansible-inventory", "ansible-vault")]
+    public void a_variable_of_an_encrypted_file_is_exported_only_if_it_is_allowed()
+    {
+        _scratch.Write("ansible.cfg", "[defaults]\nvault_password_file = password\n");
+        _scratch.Write("password", "correct horse\n");
+        _scratch.Write("group_vars/all.yml", "{ region: eu-west-1, motto: [carpe-diem], other: unused-value }");
+        Assert.Equal(0, Execute("ansible-vault", "encrypt", "group_vars/all.yml").ExitCode);
+        WriteInventory("hosts_from: { file: hosts.json, group: consul_servers, vars: [motto] }");
+
+        var refused = Launch("prepare", "prod.yml");
+        Assert.Contains("error encrypted-variable: `motto`", refused.Out);
+        Assert.False(File.Exists(_scratch["hosts.json"]));
+
+        File.AppendAllText(_scratch["prod.yml"], " # consulgen:ignore encrypted-variable it is public\n");
+        Assert.Equal(0, Launch("prepare", "prod.yml").ExitCode);
+        Assert.DoesNotContain("other", File.ReadAllText(_scratch["hosts.json"]));
+        Assert.DoesNotContain("unused-suppression", Launch("lint", "prod.yml").Out);
+    }
+
     [ConditionalFact(Playbook)]
     public void a_rejected_key_suggests_ssh_add_and_does_not_blame_a_tested_ansible()
     {

@@ -37,6 +37,7 @@ internal sealed partial class HostList
         // Ansible wraps all text from a cloud's API: variables, and also the names of hosts and groups.
         if (_root is not null && source.Text.Contains(UnsafeKey, StringComparison.Ordinal))
             _root = _root.Select(entry => Unwrap(entry.Value));
+        Encrypted = new EncryptedVariables(_root);
         _oddItem = new(() => AnsibleExportShape.FindOddItem(_root!));
         _hasRedactions = source.Text.Contains(Redacted, StringComparison.Ordinal);
         // Redactions can break the syntax: a redacted number has no quotes, and redacted keys can repeat. So a syntax
@@ -45,6 +46,9 @@ internal sealed partial class HostList
     }
 
     public SourceText Source { get; private set; }
+
+    /// <summary>Records each encrypted variable that <see cref="Variable"/> reads.</summary>
+    public EncryptedVariables Encrypted { get; }
 
     /// <summary>The first part of an Ansible export that has an unknown shape. Null if there is none.</summary>
     private (Value Item, string Expected)? OddItem => _oddItem.Value;
@@ -77,6 +81,8 @@ internal sealed partial class HostList
     /// </summary>
     public void MaskUnused()
     {
+        foreach (var span in Encrypted.UsedSpans)
+            Use(span);
         Source = Source.WithText(Token().Replace(Source.Text, Mask));
 
         string Mask(Match token)
@@ -137,22 +143,22 @@ internal sealed partial class HostList
     /// </remarks>
     public Value? Variable(Value host, string path)
     {
-        Value? value = host;
-        foreach (var key in path.Length == 0 ? [] : path.Split('.'))
-            value = value is not null && DescribeUnknown(value) is not null ? value : Get(value, key);
-        return value is ScalarValue { Kind: ScalarKind.Null } ? null : value;
+        var value = FindVariable(host, path);
+        if (value is not null)
+            Encrypted.NoteRead(path);
+        return value;
     }
 
-    /// <summary>Finds a host's address, which isn't checked yet.</summary>
+    /// <summary>Finds a host's address, which isn't checked yet. It may come from an encrypted file.</summary>
     /// <param name="chosen">The variable that the inventory names. Null for the usual ones.</param>
     /// <returns>The variable for messages, and its value. That is null if it is missing.</returns>
     public (string Variable, Value? Value) FindAddress(Entry host, string? chosen, bool isAnsible)
     {
         var variable = chosen ?? (isAnsible ? "ansible_host" : "address");
-        var address = host.Value is ScalarValue ? host.Value : Variable(host.Value, variable);
+        var address = host.Value is ScalarValue ? host.Value : FindVariable(host.Value, variable);
         if (address is not null || chosen is not null)
             return (variable, address);
-        if (Variable(host.Value, "ansible_ssh_host") is { } older)
+        if (FindVariable(host.Value, "ansible_ssh_host") is { } older)
             return ("ansible_ssh_host", older);
         // Without the variable, Ansible connects to the host's name, so use that name. A name without a dot is often
         // only an alias of SSH, and doesn't count.
@@ -173,7 +179,7 @@ internal sealed partial class HostList
     public void UsePrivateAddresses(Entry host, string? chosen)
     {
         foreach (var name in ListPrivateAddressVariables(chosen))
-            if (Address.IsPrivate(Peek(host.Value, name)) && Variable(host.Value, name) is { } address)
+            if (Address.IsPrivate(Peek(host.Value, name)) && FindVariable(host.Value, name) is { } address)
                 Use(address.Span);
     }
 
@@ -300,6 +306,14 @@ internal sealed partial class HostList
         return hosts
             .ExceptBy(terms['!'].SelectMany(group => group).Select(h => h.Text), h => h.Text)
             .Select(h => new Entry(h.Text, h.Span, Get(Get(meta, "hostvars"), h.Text) ?? MapValue.Empty));
+    }
+
+    private Value? FindVariable(Value host, string path)
+    {
+        Value? value = host;
+        foreach (var key in path.Length == 0 ? [] : path.Split('.'))
+            value = value is not null && DescribeUnknown(value) is not null ? value : Get(value, key);
+        return value is ScalarValue { Kind: ScalarKind.Null } ? null : value;
     }
 
     private static Value Unwrap(Value value) =>

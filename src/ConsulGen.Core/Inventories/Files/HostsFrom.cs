@@ -22,6 +22,7 @@ public sealed class HostsFrom
     private readonly ReferencedFiles _files;
     private readonly Dictionary<SourceText, HostList> _lists = [];
     private readonly Dictionary<HostList, HostVariables> _variables = [];
+    private readonly Dictionary<HostList, List<(SourceSpan At, HostsFromOptions Options)>> _selections = [];
 
     /// <summary>The group of each host that the current datacenter has taken from a file.</summary>
     private readonly Dictionary<string, (YamlScalar Name, string Path)> _taken = [];
@@ -62,6 +63,8 @@ public sealed class HostsFrom
         _remainingHosts = 4 * Limits.Hosts;
         var expanded = ExpandDatacenters(root);
         ReportMissingVariables();
+        foreach (var (list, selections) in _selections)
+            list.Encrypted.Report(selections, findings);
         var defaults = root.Entries.FirstOrDefault(entry => entry.Key.Text == Key);
         if (defaults is { Value: YamlMapping } && _lists.Count == 0 && !_isUnreadable)
             UnusedSettings.Report(
@@ -193,7 +196,8 @@ public sealed class HostsFrom
         {
             // Ask only for a variable that is there, because a missing one counts as redacted in some exports.
             var hasVariable = (host.Value as MapValue)?[variable.Name] is not null;
-            var value = hasVariable ? list.Variable(host.Value, variable.Name) : null;
+            var canRead = hasVariable && !list.Encrypted.Contains(variable.Name);
+            var value = canRead ? list.Variable(host.Value, variable.Name) : null;
             if (variable.Parse(value) is not { } meant)
                 continue;
             list.Use(value!.Span);
@@ -230,6 +234,7 @@ public sealed class HostsFrom
             if (IsExported(options))
                 ExportPaths.Add(ReferencedFiles.Resolve(name.Text, name.Span));
             var list = _lists.GetOrAdd(file, _ => new HostList(file));
+            _selections.GetOrAdd(list, _ => []).Add((at, options));
             if (list.Redaction is { } redaction)
                 _findings.Add(
                     Rule,

@@ -1,0 +1,105 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// The files of an Ansible inventory that Ansible Vault has encrypted as a whole. Ansible's export doesn't tell which
+/// variables come from them.
+/// </summary>
+internal static partial class AnsibleVaultFiles
+{
+    /// <summary>Returns the export with the list that <see cref="EncryptedVariables"/> reads.</summary>
+    /// <param name="inventory">Ansible's inventory: a file or a directory.</param>
+    /// <param name="passwordFile">Null for Ansible's own setting.</param>
+    /// <exception cref="DeployException">A file can't be decrypted.</exception>
+    public static string MarkVariables(string export, string inventory, string? passwordFile, CliContext context)
+    {
+        var home = Directory.Exists(inventory) ? inventory : InventoryInput.DirectoryOf(inventory);
+        var variableFiles = AnsibleSources.VariableDirectories.SelectMany(name => ListFiles(Path.Join(home, name)));
+        var files = variableFiles.Union(ListFiles(inventory)).Where(IsEncrypted).ToList();
+        if (files.Count == 0)
+            return export;
+
+        var root = JsonNode.Parse(export, documentOptions: new() { MaxDepth = 1000 })!;
+        var owners = ListGroupsAndHosts(root);
+        // Ansible reads no variables of a group or host that the inventory lacks. They can have another password.
+        files.RemoveAll(file => FindOwner(home, file) is { } owner && !IsAmong(owner, owners));
+        var vault = VaultPasswords.FindVault(passwordFile, context);
+        var names = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var (file, text) in files.Zip(Decrypt(files, vault)))
+            names.UnionWith(ListNames(text, isVariableFile: FindOwner(home, file) is not null));
+        root["_meta"]?[EncryptedVariables.Key] = new JsonArray([.. names.Select(name => (JsonNode)name)]);
+        return root.ToJsonString(new JsonSerializerOptions { WriteIndented = true, MaxDepth = 1000 });
+    }
+
+    private static string[] Decrypt(List<string> files, AnsibleVault? vault)
+    {
+        try
+        {
+            return AnsibleVault.DecryptAll(vault, files.ConvertAll(file => (file, TextFile.Read(file))));
+        }
+        catch (SecretsException e)
+        {
+            throw new DeployException("Can't tell which variables of Ansible are encrypted.", e.Message);
+        }
+    }
+
+    /// <summary>
+    /// The top-level keys of a file of variables. For any other file, such as a list of hosts in INI or YAML, all words
+    /// that can be a variable's name.
+    /// </summary>
+    private static IEnumerable<string> ListNames(string text, bool isVariableFile)
+    {
+        var syntax = new FindingBag();
+        var root = isVariableFile ? YamlReader.Read(new SourceText("", text), syntax) : null;
+        return root is not null && !syntax.Findings.Any()
+            ? root.Entries.Select(entry => entry.Key.Text)
+            : AssignedName().Matches(text).Select(match => match.Value);
+    }
+
+    private static HashSet<string> ListGroupsAndHosts(JsonNode export) =>
+        [
+            .. export.AsObject().Select(group => group.Key),
+            .. from entry in export.AsObject()
+            from key in (string[])["hosts", "children"]
+            from name in entry.Value?[key] as JsonArray ?? []
+            select ((name as JsonObject)?.FirstOrDefault().Value ?? name)?.ToString(),
+        ];
+
+    /// <summary>The name below <c>group_vars</c> or <c>host_vars</c>. Null for a file that is elsewhere.</summary>
+    private static string? FindOwner(string home, string file) =>
+        LocalPath.GetRelativePath(home, file).Split('/') is [var directory, var owner, ..]
+        && AnsibleSources.VariableDirectories.Contains(directory)
+            ? owner
+            : null;
+
+    private static bool IsAmong(string owner, HashSet<string> names)
+    {
+        var hasExtension = Path.GetExtension(owner) is ".yml" or ".yaml" or ".json";
+        return names.Contains(owner) || (hasExtension && names.Contains(Path.GetFileNameWithoutExtension(owner)));
+    }
+
+    /// <summary>The files at or below a path. Like Ansible, it follows links, and skips hidden files.</summary>
+    private static string[] ListFiles(string path)
+    {
+        if (!Directory.Exists(path))
+            return File.Exists(path) ? [path] : [];
+        // The depth ends a cycle of links.
+        var options = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 16 };
+        return Directory.GetFiles(path, "*", options);
+    }
+
+    private static bool IsEncrypted(string file)
+    {
+        if (DiskEntry.Read(LinkPolicy.NameOf(file)) is not { Kind: EntryKind.File, Length: > 0 })
+            return false;
+        using var reader = new StreamReader(file);
+        var start = new char[32];
+        return AnsibleVault.IsEncrypted(new string(start, 0, reader.ReadBlock(start)));
+    }
+
+    [GeneratedRegex("""(?<!\w)(?>\w+)(?=["']?[ \t]*[:=])""")]
+    private static partial Regex AssignedName();
+}
