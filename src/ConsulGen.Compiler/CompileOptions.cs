@@ -18,6 +18,9 @@ public sealed record CompileOptions
     /// <summary>Exports the hosts of <c>hosts_from</c> from Ansible again. Null reads the committed export.</summary>
     public AnsibleExporter? ExportHosts { get; init; }
 
+    /// <summary>Checks the inventory's files for what must stay out of Git. Null checks only the bundle.</summary>
+    public ISecretOrigins? SecretOrigins { get; init; }
+
     /// <summary>Other inventories, whose agents must not have the addresses and ports of this one's.</summary>
     public IReadOnlyList<Topology> OtherClusters { get; init; } = [];
 }

@@ -54,6 +54,8 @@ public static class InventoryCompiler
             StrayPlaceholders.Report(root, findings);
             Linter.Run(topology, findings);
             CustomLinter.Run(settings.CustomRules, topology, secrets, findings);
+            if (options.SecretOrigins is { } origins)
+                CheckSourceFiles(new(topology, origins, findings), input, document, files, secrets);
         }
 
         NewerConsul.SoftenFindings(topology, findings);
@@ -75,7 +77,7 @@ public static class InventoryCompiler
             Inventory = inventory,
             Topology = topology,
             Source = new InventorySource(root, files, secrets.Spans),
-            HostExports = reported.Any(RefusesVariable) ? [] : [.. document.HostExports],
+            HostExports = reported.Any(RefusesSecret) ? [] : [.. document.HostExports],
             AnsibleExports = [.. document.AnsibleExports],
             Files = [.. usedFiles.DistinctBy(file => file.Location)],
             Secrets = secrets,
@@ -174,8 +176,27 @@ public static class InventoryCompiler
             );
     }
 
-    private static bool RefusesVariable(Finding finding) =>
-        finding is { Rule: EncryptedVariables.Rule, Severity: Severity.Error };
+    private static void CheckSourceFiles(
+        SourceFileCheck check,
+        InventoryFiles input,
+        InventoryDocument document,
+        ReferencedFiles files,
+        SecretFinder secrets
+    )
+    {
+        var lists = document.WholeHostLists.ToDictionary();
+        foreach (var (list, name) in lists)
+            check.CheckHostList(list, name);
+        foreach (var (file, name) in files.Names.Except(lists))
+            check.CheckNotIgnored(file, name);
+        foreach (var (file, name) in files.Names.Union(lists))
+            check.CheckClusterSecrets(file, name, secrets);
+        foreach (var file in input.Sources)
+            check.CheckClusterSecrets(file, name: null, secrets);
+    }
+
+    private static bool RefusesSecret(Finding finding) =>
+        finding is { Rule: EncryptedVariables.Rule or SecretInBundle.Rule, Severity: Severity.Error };
 
     /// <returns>Whether it found a problem.</returns>
     private static bool ReportBundleProblems(Topology topology, List<WrittenSecret> secrets, FindingBag findings) =>

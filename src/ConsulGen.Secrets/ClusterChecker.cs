@@ -14,6 +14,8 @@ internal sealed class ClusterChecker(
     private readonly SecretStore _store = cluster.Store;
     private readonly VerificationCache _cache = new(cluster.Store);
 
+    private bool HasCaKey => _store.Entries.ContainsKey(SecretReference.CaKey);
+
     /// <summary>Checks that the index lists all required values, and that its tables exist.</summary>
     public void CheckIndex()
     {
@@ -32,6 +34,8 @@ internal sealed class ClusterChecker(
     /// <summary>Checks that keys and tokens have the values that the index lists.</summary>
     public void CheckSecretFiles()
     {
+        if (_store.Files.HasPassword)
+            _store.Files.DecryptAhead(_store.ListSecretFiles());
         var files = _store.ListSecretValues().GroupBy(value => value.File);
         collector.RunForEach(files, values => _store.CheckFile(values.Key, values));
     }
@@ -43,7 +47,7 @@ internal sealed class ClusterChecker(
         if (!_required.NeedsCa)
             return;
         var ca = new CertificateAuthority(ReadCertificates(SecretReference.Ca), _store);
-        collector.Run(() => CheckExpiry(SecretReference.Ca, ca.Validity.Expires, deadline));
+        collector.Run(() => CheckCaExpiry(ca, deadline));
         List<string> issuers = trustsIndex ? [.. CertificateAuthority.ListFingerprints(ca.Files)] : [];
         progress?.Begin("Checking certificate", _required.Certificates.Count);
         foreach (var certificate in _required.Certificates)
@@ -59,14 +63,16 @@ internal sealed class ClusterChecker(
     }
 
     /// <summary>Finds secrets that no host needs, and certificates that were issued for another inventory.</summary>
-    public void CheckAgainstInventory()
+    /// <param name="allowsUnused">See <see cref="SecretsRequest.KeepsUnused"/>.</param>
+    public void CheckAgainstInventory(bool allowsUnused)
     {
-        collector.RunForEach(cluster.ListUnneeded(), CheckMayStay);
+        collector.RunForEach(allowsUnused ? [] : cluster.ListUnused(), unused =>
+            throw SecretsException.Outdated($"{_store.Describe(unused)} is no longer needed.")
+        );
         if (!_required.NeedsCa)
             return;
         // Without the CA's key, nothing creates certificates for unmanaged hosts.
-        var hasCaKey = _store.Entries.ContainsKey(SecretReference.CaKey);
-        var wanted = _required.Certificates.Where(c => hasCaKey || c.Agent?.IsManaged != false).ToList();
+        var wanted = _required.Certificates.Where(c => HasCaKey || c.Agent?.IsManaged != false).ToList();
         // Only the CA's key shows which CA issues certificates, and this check doesn't read that key. So take the CA
         // that has issued the most certificates, and report all other certificates.
         var issuer = CertificateAuthority
@@ -87,7 +93,7 @@ internal sealed class ClusterChecker(
     private void CheckIsListed(RequiredValue value)
     {
         if (!_store.Entries.ContainsKey(value.Reference))
-            throw new SecretsException($"{value.Name} is missing in {_store.Directory}.");
+            throw SecretsException.Outdated($"{value.Name} is missing in {_store.Directory}.");
     }
 
     /// <summary>
@@ -101,38 +107,43 @@ internal sealed class ClusterChecker(
             );
     }
 
-    /// <summary>
-    /// Reports an unneeded token or certificate, which an update would delete. Other unneeded secrets may stay.
-    /// </summary>
-    private void CheckMayStay(SecretReference unneeded)
-    {
-        if (unneeded.IsToken || unneeded.IsIssued)
-            throw new SecretsException($"{_store.Describe(unneeded)} is no longer needed.");
-    }
-
     private void Verify(RequiredCertificate certificate, CertificateAuthority ca, DateTime now, DateTime deadline)
     {
         var chain = ReadCertificates(certificate.Reference).Certificates;
         if (ca.FindError(chain, certificate, now) is { } error)
-            throw new SecretsException(
-                $"{_store.Describe(certificate.Reference)} must be replaced, because {error.Reason}."
-            );
-        CheckExpiry(certificate.Reference, CertificateAuthority.GetValidity(chain).Expires, deadline);
+            throw NeedsCertificate(certificate.Reference, $"must be replaced, because {error.Reason}");
+        var expires = CertificateAuthority.GetValidity(chain).Expires;
+        if (expires > deadline)
+            return;
+        // No certificate outlives its CA, which has a finding of its own.
+        if (expires < ca.Validity.Expires)
+            throw NeedsCertificate(certificate.Reference, $"is valid only until {expires:yyyy-MM-dd}");
     }
 
     private PemFile ReadCertificates(SecretReference file)
     {
         var pem = PemFile.Read(_store, file, keyFile: null);
         if (pem.Certificates.IsEmpty)
-            throw new SecretsException($"{_store.Describe(file)} is missing.");
+            throw file == SecretReference.Ca && _store.Entries.ContainsKey(file)
+                ? _store.Damaged(file, "is missing")
+                : NeedsCertificate(file, "is missing");
         if (!_store.Matches(file, _store.Get(file)!))
             throw _store.Damaged(file, $"is not the one in {SecretFiles.Index}");
         return pem;
     }
 
-    private void CheckExpiry(SecretReference file, DateTime expires, DateTime deadline)
+    private void CheckCaExpiry(CertificateAuthority ca, DateTime deadline)
     {
-        if (expires <= deadline)
-            throw new SecretsException($"{_store.Describe(file)} is valid only until {expires:yyyy-MM-dd}.");
+        if (ca.Validity.Expires > deadline)
+            return;
+        var problem = $"{_store.Describe(SecretReference.Ca)} is valid only until {ca.Validity.Expires:yyyy-MM-dd}.";
+        throw ca.IsGenerated && HasCaKey
+            ? SecretsException.Outdated(problem)
+            : new SecretsException($"{problem} Put a renewed certificate there, and update it with --rotate ca.");
     }
+
+    private SecretsException NeedsCertificate(SecretReference file, string problem) =>
+        HasCaKey || !_store.Entries.ContainsKey(SecretReference.Ca)
+            ? SecretsException.Outdated($"{_store.Describe(file)} {problem}.")
+            : new SecretsException($"{_store.Describe(file)} {problem}. Put a new one from your CA there.");
 }

@@ -34,7 +34,12 @@ public static class SecretsChecker
     /// Finds what an update would change because of the inventory. It needs no password and no clock, so an expired
     /// certificate is no problem here.
     /// </summary>
-    public static IReadOnlyList<SecretsProblem> CheckAgainstInventory(Topology topology, IReadOnlyDirectory directory)
+    /// <param name="allowsUnused">See <see cref="SecretsRequest.KeepsUnused"/>.</param>
+    public static IReadOnlyList<SecretsProblem> CheckAgainstInventory(
+        Topology topology,
+        IReadOnlyDirectory directory,
+        bool allowsUnused = false
+    )
     {
         var collector = new ProblemCollector();
         var clusters = collector.Run(() => new StoredSecrets(directory).OpenClusters(topology)) ?? [];
@@ -42,7 +47,7 @@ public static class SecretsChecker
         {
             var checker = new ClusterChecker(cluster, collector);
             checker.CheckIndex();
-            checker.CheckAgainstInventory();
+            checker.CheckAgainstInventory(allowsUnused);
         });
         return collector.Problems;
     }

@@ -29,7 +29,7 @@ public sealed class SecretsExporter(
             checker.CheckCertificates(now.UtcDateTime, deadline: now.UtcDateTime, trustsIndex: true);
         });
         if (collector.HasProblems)
-            return new SecretsExport([], collector.Problems, clusters.Exists(cluster => cluster.Store.Index is null));
+            return new SecretsExport([], collector.Problems);
 
         var files = new List<BundleFile>();
         collector.RunForEach(hosts.GroupBy(topology.RequiredSecrets.ClusterOf), members =>
@@ -37,7 +37,10 @@ public sealed class SecretsExporter(
             var store = clusters.Find(cluster => cluster.Required == members.Key)?.Store;
             files.AddRange(ListFiles([.. members], store, isNewCluster));
         });
-        return new SecretsExport(collector.HasProblems ? [] : files, collector.Problems, LacksIndex: false);
+        return new SecretsExport(collector.HasProblems ? [] : files, collector.Problems)
+        {
+            Status = SecretsStatus.FromClusters(clusters),
+        };
     }
 
     /// <param name="store">Null if the cluster of these hosts needs no secrets.</param>
@@ -96,9 +99,7 @@ public sealed class SecretsExporter(
 
 /// <summary>The result of <see cref="SecretsExporter.Export"/>.</summary>
 /// <param name="Files">They contain plain secrets. Empty if there are problems.</param>
-/// <param name="LacksIndex">Whether one of the problems is that a cluster has no secrets yet.</param>
-public sealed record SecretsExport(
-    IReadOnlyList<BundleFile> Files,
-    IReadOnlyList<SecretsProblem> Problems,
-    bool LacksIndex
-);
+public sealed record SecretsExport(IReadOnlyList<BundleFile> Files, IReadOnlyList<SecretsProblem> Problems)
+{
+    public SecretsStatus Status { get; init; } = new(FirstExpiry: null, Rotations: []);
+}

@@ -3,7 +3,11 @@ namespace ConsulGen.Secrets;
 /// <summary>A reason why the secrets can't be used or updated. Each operation returns all that it finds.</summary>
 /// <param name="Message">Says what is wrong and how to fix it. It can have several lines, and has no secret.</param>
 /// <param name="IsUsageError">Whether the request is wrong, and not the stored secrets.</param>
-public sealed record SecretsProblem(string Message, bool IsUsageError = false);
+public sealed record SecretsProblem(string Message, bool IsUsageError = false)
+{
+    /// <summary>Whether an update without further options repairs it. Otherwise, the message says what does.</summary>
+    public bool IsFixedByUpdate { get; init; }
+}
 
 /// <summary>
 /// Ends one step of an operation, such as the update of one certificate. It is the only way to report an error, also
@@ -11,7 +15,10 @@ public sealed record SecretsProblem(string Message, bool IsUsageError = false);
 /// </summary>
 public sealed class SecretsException(string message, bool isUsageError = false) : Exception(message)
 {
-    public SecretsProblem Problem { get; } = new(message, isUsageError);
+    public SecretsProblem Problem { get; private init; } = new(message, isUsageError);
+
+    internal static SecretsException Outdated(string message) =>
+        new(message) { Problem = new(message) { IsFixedByUpdate = true } };
 
     internal static SecretsException Damaged(string subject, string problem = "is damaged") =>
         new($"{subject} {problem}. Restore it from Git or from a backup.");

@@ -8,10 +8,17 @@ public sealed record SecretsRequest(IExternalSecrets External, string SecretsCom
     /// <summary>The name for all secrets that ConsulGen has created.</summary>
     public const string All = "all";
 
+    /// <summary>The name for the secrets of removed hosts and tokens. See <see cref="KeepsUnused"/>.</summary>
+    public const string Unused = "unused";
+
     /// <summary>How long a new certificate is valid, unless its CA expires earlier.</summary>
     public static TimeSpan CertificateLifetime => CertificateAuthority.CertificateLifetime;
 
-    public static TimeSpan DefaultRenewBefore => TimeSpan.FromDays(30);
+    /// <summary>Two months and a margin, so that a team that runs monthly can miss one run.</summary>
+    public static TimeSpan DefaultRenewBefore => TimeSpan.FromDays(70);
+
+    /// <summary>A certificate that expires within this time has missed its renewal.</summary>
+    public static TimeSpan OverdueBefore => TimeSpan.FromDays(30);
 
     /// <summary>Renews certificates that expire within this time. Below <see cref="CertificateLifetime"/>.</summary>
     public TimeSpan RenewBefore { get; init; } = DefaultRenewBefore;
@@ -21,6 +28,12 @@ public sealed record SecretsRequest(IExternalSecrets External, string SecretsCom
 
     /// <summary>Whether it is a problem if all clusters already have their secrets.</summary>
     public bool RefusesExisting { get; init; }
+
+    /// <summary>
+    /// Whether the tokens and certificates that the inventory no longer needs stay. Their removal may never be
+    /// deployed, and nothing could restore them.
+    /// </summary>
+    public bool KeepsUnused { get; init; }
 
     /// <summary>The secrets to take over: another directory of secrets, single files, or agents' files.</summary>
     public IReadOnlyDirectory? From { get; init; }

@@ -9,6 +9,9 @@ public sealed record SecretsStatus(DateTime? FirstExpiry, IReadOnlyList<Unfinish
     /// <summary>The path of the certificate that expires first. Null without certificates.</summary>
     public string? FirstToExpire { get; init; }
 
+    /// <summary>The names of the secrets that stay only because of <see cref="SecretsRequest.KeepsUnused"/>.</summary>
+    public IReadOnlyList<string> Unused { get; init; } = [];
+
     /// <summary>Whether the rotations are those of <c>--rotate all</c>, and so have one next step.</summary>
     public bool RotatesAll { get; init; }
 
@@ -23,7 +26,7 @@ public sealed record SecretsStatus(DateTime? FirstExpiry, IReadOnlyList<Unfinish
             select new UnfinishedRotation(cluster.Required, secret.Reference, secret.Name, nextStep);
         var expiries =
             from cluster in clusters
-            from secret in cluster.Store.Entries
+            from secret in cluster.Store.Entries.ExceptBy(cluster.ListUnused(), entry => entry.Key)
             where secret.Value.Expires is not null
             orderby secret.Value.Expires
             select (secret.Value.Expires, Path: cluster.Store.Describe(secret.Key));
@@ -31,6 +34,7 @@ public sealed record SecretsStatus(DateTime? FirstExpiry, IReadOnlyList<Unfinish
         return new SecretsStatus(first.Expires, [.. rotations])
         {
             FirstToExpire = first.Path,
+            Unused = [.. clusters.SelectMany(c => c.ListUnused().Select(secret => c.Required.PathOf(secret.Name)))],
             RotatesAll = clusters.Exists(cluster => new FullRotation(cluster).HasStarted),
         };
     }

@@ -58,6 +58,8 @@ internal sealed class ApplyOptions : InstallOptions
 
     public override bool RenewsEarly => !Locked;
 
+    public override bool DeploysRemovals => Limit is null && Datacenter is null;
+
     public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
         [
             .. base.ListVariables(),

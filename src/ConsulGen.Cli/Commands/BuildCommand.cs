@@ -37,7 +37,7 @@ internal static class BuildCommand
         context.Progress.Begin("Checking the inventory");
         _ = Task.Run(BundleBuilder.LoadTemplates);
         var paths = options.Inventories.DefaultIfEmpty(DiskSpelling.Correct(CommandOptions.DefaultInventory));
-        var inventories = new InventoryLoader(paths, options.Profile, context).LoadAll();
+        var inventories = new InventoryLoader(paths, options.Profile, context) { Output = options.Output }.LoadAll();
         InventoryLoader.RequireDistinctNames(inventories);
         var exitCode = ExitCode.Ok;
         foreach (var (path, compilation) in inventories)

@@ -69,7 +69,7 @@ internal static class ExportCommand
         var exporter = new SecretsExporter(topology, export, stored, directory.FindSecret, context.Progress);
         var result = exporter.Export(hosts, options.NewCluster, context.Clock.GetUtcNow());
         if (result.Problems.Count > 0)
-            throw DescribeProblems(result, arguments);
+            throw DescribeProblems(result, arguments, context);
 
         var others = topology
             .DeployedHosts.Select(export.DirectoryOf)
@@ -82,6 +82,11 @@ internal static class ExportCommand
             context.Note($"Also exported {names}, whose last export had the management token.");
         }
 
+        if (result.Status.FirstExpiry <= context.Clock.GetUtcNow().UtcDateTime + SecretsRequest.DefaultRenewBefore)
+            context.Error.WriteLine(
+                $"warning: {result.Status.FirstToExpire} expires on {result.Status.FirstExpiry:yyyy-MM-dd}. Renew it "
+                    + $"with `{arguments.FormatCommand("secrets")}`, and export again."
+            );
         if (!isCompared)
             context.Note(
                 $"{options.Bundles} has no bundle of {topology.Name}, so nobody may have reviewed these files. If the "
@@ -156,12 +161,11 @@ internal static class ExportCommand
             };
     }
 
-    private static DeployException DescribeProblems(SecretsExport result, SecretsArguments arguments)
+    private static DeployException DescribeProblems(SecretsExport result, SecretsArguments secrets, CliContext context)
     {
         var lines = SecretsReport.DescribeProblems(result.Problems).ToList();
-        var advice = result.LacksIndex
-            ? $"If the cluster never ran, create its secrets: {arguments.FormatCommand("secrets", "--new-cluster")}"
-            : $"To update the secrets, run: {arguments.FormatCommand("secrets")}";
-        return new DeployException(lines[0], string.Join('\n', [.. lines[1..], advice, "Nothing was written."]));
+        if (SecretsReport.SuggestUpdate(result.Problems, secrets, context) is { } advice)
+            lines.Add(advice);
+        return new DeployException(lines[0], string.Join('\n', [.. lines[1..], "Nothing was written."]));
     }
 }

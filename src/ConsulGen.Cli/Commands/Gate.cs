@@ -14,7 +14,9 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
     /// <exception cref="InputException">Git can't answer, or a file can't be read.</exception>
     public List<InventoryResult> Run(List<string> patterns)
     {
-        var changes = git is null ? ReadWorkTree(patterns) : InventoryChange.FromGit(git, patterns, context);
+        var changes = git is null
+            ? ReadWorkTree(patterns)
+            : InventoryChange.FromGit(git, patterns, options.Output, context);
         var current = changes.Where(c => c.New is not null).Select(c => new LoadedInventory(c.InventoryPath, c.New!));
         if (!options.NoBundle)
             InventoryLoader.RequireDistinctNames(current.DistinctBy(loaded => LinkPolicy.NameOf(loaded.Path)));
@@ -83,7 +85,7 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
     private List<InventoryChange> ReadWorkTree(List<string> patterns)
     {
         var paths = patterns.SelectMany(pattern => PathPattern.Expand(pattern)).ToList();
-        var inventories = new InventoryLoader(paths, options.Profile, context).LoadAll();
+        var inventories = new InventoryLoader(paths, options.Profile, context) { Output = options.Output }.LoadAll();
         var all = inventories.ConvertAll(loaded => loaded.Inventory);
         return inventories.ConvertAll(file => new InventoryChange(file.Path, null, file.Inventory.CompareWith(all)));
     }

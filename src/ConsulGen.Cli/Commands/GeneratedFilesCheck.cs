@@ -63,12 +63,13 @@ internal sealed class GeneratedFilesCheck(
 
     private GateProblem? CheckSecrets()
     {
-        if (SecretLeaks.FindLeak(secrets, context) is var (message, advice))
+        if (SecretLeaks.FindLeak(secrets, output, context) is var (message, advice))
             return new(GateRule.SecretsInPlainText, message, advice);
         if (!SecretsInGit.IsCommitted(secrets.Directory, secrets.Inventory))
             return null;
         SecretsInGit.CheckLinks(secrets.Directory, secrets.Inventory);
-        var problems = SecretsChecker.CheckAgainstInventory(secrets.Topology, new LocalDirectory(secrets.Directory));
+        var directory = new LocalDirectory(secrets.Directory);
+        var problems = SecretsChecker.CheckAgainstInventory(secrets.Topology, directory, secrets.KeepsUnused);
         if (problems.Count == 0)
             return null;
         return new(GateRule.SecretsOutdated, $"{secrets.Directory} is out of date.", "Run:")

@@ -87,7 +87,10 @@ internal static class LintCommand
     private static bool ForEach(LintOptions options, CliContext context, Action<Compilation> action)
     {
         var isComplete = true;
-        var loader = new InventoryLoader(options.Inventories, options.Profile, context);
+        var loader = new InventoryLoader(options.Inventories, options.Profile, context)
+        {
+            Output = CommandOptions.DefaultOutput,
+        };
         var done = new HashSet<string>(StringComparer.Ordinal);
         foreach (var path in options.Inventories)
         {

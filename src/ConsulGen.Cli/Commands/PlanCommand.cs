@@ -41,7 +41,9 @@ internal static class PlanCommand
         _ = Task.Run(BundleBuilder.LoadTemplates);
         List<string> paths = [.. options.Inventories];
         var git = options.Base is { } revision ? new GitRevision(revision) : null;
-        var pairs = git is null ? ReadFiles(paths, context) : InventoryChange.FromGit(git, paths, context);
+        var pairs = git is null
+            ? ReadFiles(paths, context)
+            : InventoryChange.FromGit(git, paths, options.Output, context);
         var isList = options.Base is not null && (paths.Count > 1 || paths.Exists(PathPattern.IsPattern));
         isList |= pairs.Count > 1;
         if (isList && options.Format == "json")

@@ -66,6 +66,7 @@ internal static class PrepareCommand
         workspace.Save();
         workspace.RecordExport();
         SecretsReport.PrintChanges(workspace.SecretsUpdate.Changes, context);
+        SecretsReport.NoteUnused(workspace.SecretsUpdate.Status, workspace.Secrets, context);
         foreach (var schema in EditorSchema.Update(workspace.Inventory.YamlFiles))
             context.Note($"Updated {schema} for your editor.");
         var saved = workspace.DescribeSaved(mayCommit: true);

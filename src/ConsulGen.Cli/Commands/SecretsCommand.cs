@@ -39,13 +39,13 @@ internal sealed class SecretsOptions : CommandOptions
     [Option("cancel", MetaValue = "NAME", HelpText = "Remove a new CA that isn't active yet. NAME is ca.")]
     public string? Cancel { get; set; }
 
-    [Option("drop-previous", MetaValue = "NAME", HelpText = "Forget the value from before --rotate. NAME can be all.")]
+    [Option("drop-previous", MetaValue = "NAME", HelpText = "Forget a value from before --rotate, all, or unused.")]
     public string? DropPrevious { get; set; }
 
     [Option("vault-password-file", MetaValue = "FILE", HelpText = VaultHelp)]
     public string? VaultPasswordFile { get; set; }
 
-    [Option("renew-before", MetaValue = "TIME", HelpText = "Renew certificates that expire this soon. Default: 30d.")]
+    [Option("renew-before", MetaValue = "TIME", HelpText = "Renew certificates that expire this soon. Default: 70d.")]
     public string? RenewBefore { get; set; }
 
     [Option("allow-downgrade", HelpText = DowngradeHelp)]
@@ -99,7 +99,7 @@ internal static class SecretsCommand
         if (options.Show is { } name)
             return Show(arguments, name, context);
         if (options.Check)
-            return Check(arguments, renewBefore, context);
+            return Check(arguments, renewBefore, options, context);
 
         var request = arguments.CreateRequest(context) with
         {
@@ -134,6 +134,7 @@ internal static class SecretsCommand
             PrintDeploymentSteps(arguments, request, update, context);
         }
 
+        SecretsReport.NoteUnused(update.Status, arguments, context);
         PrintRotationSteps(arguments, update.Status, context);
         return ExitCode.Ok;
     }
@@ -150,17 +151,24 @@ internal static class SecretsCommand
         return ExitCode.Ok;
     }
 
-    private static int Check(SecretsArguments arguments, TimeSpan renewBefore, CliContext context)
+    private static int Check(
+        SecretsArguments arguments,
+        TimeSpan renewBefore,
+        SecretsOptions options,
+        CliContext context
+    )
     {
-        if (SecretLeaks.FindLeak(arguments, context) is var (message, advice))
+        if (SecretLeaks.FindLeak(arguments, CommandOptions.DefaultOutput, context) is var (message, advice))
             return Fail([new SecretsProblem(message)], context, advice);
 
         // Without a password file, FindVault would use the one of ansible.cfg. A stranger's can name a program to run.
         var stored = arguments.Open(arguments.VaultPasswordFile is null ? null : arguments.FindVault(context));
         var now = context.Clock.GetUtcNow();
         var (status, problems) = SecretsChecker.Check(arguments.Topology, stored, now, renewBefore, context.Progress);
+        var isEarly = renewBefore > SecretsRequest.DefaultRenewBefore;
+        string[] repeated = isEarly ? ["--renew-before", options.RenewBefore!] : [];
         if (problems.Count > 0)
-            return Fail(problems, context, $"To update the secrets, run: {arguments.FormatCommand("secrets")}");
+            return Fail(problems, context, SecretsReport.SuggestUpdate(problems, arguments, context, repeated));
         PrintSummary(arguments, status, isUpdated: false, context);
         PrintRotationSteps(arguments, status, context);
         return ExitCode.Ok;
@@ -169,7 +177,7 @@ internal static class SecretsCommand
     private static TimeSpan ParseRenewBefore(SecretsOptions options)
     {
         if (options.RenewBefore is null)
-            return SecretsRequest.DefaultRenewBefore;
+            return options.Check ? SecretsRequest.OverdueBefore : SecretsRequest.DefaultRenewBefore;
         var lifetime = SecretsRequest.CertificateLifetime;
         if (Duration.Parse(options.RenewBefore) is not { } renewBefore || renewBefore >= lifetime)
             throw new InputException(

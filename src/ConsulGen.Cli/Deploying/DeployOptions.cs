@@ -35,6 +35,9 @@ internal abstract class WorkspaceOptions : CommandOptions
     /// <summary>Whether certificates are renewed before they expire, and not only afterwards.</summary>
     public virtual bool RenewsEarly => true;
 
+    /// <summary>Whether the command deploys all removals, so that their secrets needn't be kept.</summary>
+    public virtual bool DeploysRemovals => false;
+
     /// <summary>The inventory and the options for its secrets, as another command needs them in a shell.</summary>
     public string DescribeInventory()
     {

@@ -69,10 +69,17 @@ internal sealed class Workspace : IDisposable
                 yield return _sumFile;
             if (_bundleDiffers is true)
                 yield return BundleDirectory;
-            if (SecretsUpdate.Files.Count > 0)
+            if (SecretsUpdate.Files.Count > 0 && !DeletesOnlyKeptSecrets)
                 yield return SecretsDirectory;
         }
     }
+
+    /// <summary>Whether the update only finishes what <c>prepare</c> has left for the deployment.</summary>
+    private bool DeletesOnlyKeptSecrets =>
+        _options.DeploysRemovals
+        && SecretsUpdate.Changes is [_, ..] changes
+        && changes.All(change => change.Action == SecretAction.Deleted)
+        && Secrets.KeepsUnused;
 
     /// <summary>Exports the hosts again, and updates the secrets in memory.</summary>
     /// <param name="mayCreateSecrets">Whether the topology may get its first secrets.</param>
@@ -180,7 +187,8 @@ internal sealed class Workspace : IDisposable
         context.Progress.Begin("Checking the inventory");
         _ = Task.Run(BundleBuilder.LoadTemplates);
         var input = InventoryInput.Read(options.Inventory, context);
-        var inventory = InventoryCompiler.Compile(input, new CompileOptions { ExportHosts = export });
+        var origins = new SecretOrigins(options.Output, options.Secrets);
+        var inventory = InventoryCompiler.Compile(input, new() { ExportHosts = export, SecretOrigins = origins });
         if (BundleLocation.Build(inventory, options.Inventory, options.Output) is { } bundle)
         {
             var workspace = new Workspace(options, inventory, bundle, context);
@@ -225,6 +233,8 @@ internal sealed class Workspace : IDisposable
         };
         if (!_options.RenewsEarly)
             request = request with { RenewBefore = TimeSpan.Zero };
+        if (_options.DeploysRemovals)
+            request = request with { KeepsUnused = false };
         _transaction = new SecretsTransaction(Secrets, _context);
         SecretsUpdate = _transaction.Prepare(request);
         ThrowIfAny(SecretsUpdate.Problems);

@@ -27,6 +27,9 @@ internal sealed class ExportDirectory(string directory, string cluster)
     public (int Written, int Deleted) Write(IEnumerable<BundleFile> files, Func<string, bool> stays)
     {
         var wanted = files.Append(IgnoreFile).ToDictionary(file => file.Path);
+        // Each host's directory ignores itself, also after someone has copied it into a repository.
+        foreach (var host in wanted.Keys.Where(path => path.Contains('/')).Select(p => p.Split('/')[0]).ToHashSet())
+            wanted[$"{host}/{IgnoreFile.Path}"] = IgnoreFile with { Path = $"{host}/{IgnoreFile.Path}" };
         MakePrivate();
         try
         {
@@ -78,7 +81,7 @@ internal sealed class ExportDirectory(string directory, string cluster)
             return;
         var names = Directory.GetFileSystemEntries(directory).Select(entry => Path.GetFileName(entry)).ToList();
         names.RemoveAll(DesktopFile.Matches);
-        if (!names.Contains(_manifest) && !names.TrueForAll(SecretsDirectory.IsTemporary))
+        if (!names.Contains(_manifest) && !SecretsDirectory.IsUnfinished(names))
             throw new DeployException(
                 $"{directory} has other files than an export of {cluster}. Choose a new or an empty directory."
             );

@@ -8,13 +8,18 @@ namespace ConsulGen.Cli;
 /// The directory of secrets, locked for one run. It changes all files or none: new files wait in a subdirectory, and a
 /// rename commits them. If a run is killed after that, the next one moves the rest into place.
 /// </summary>
+/// <remarks>
+/// Git ignores each plain secret at all times: a <c>.gitignore</c> is the first file to arrive, and the last to leave.
+/// </remarks>
 internal sealed class SecretsDirectory : IDisposable
 {
     public const string Lock = ".lock";
+    public const string IgnoreFile = ".gitignore";
 
     private const string Staging = ".new";
     private const string Committed = ".committed";
     private const string Deletions = ".delete";
+    private const string IgnoreWaiting = "# These files wait for a run of consulgen to move them.\n*\n";
     private const int ManyFiles = 200;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode GroupAndOthers = (UnixFileMode)0b000_111_111;
@@ -57,8 +62,13 @@ internal sealed class SecretsDirectory : IDisposable
     /// <summary>False if all files can be created again, so that none must survive a power failure.</summary>
     public bool FlushesFiles { get; init; } = true;
 
-    /// <summary>Whether a killed run can have left an entry with this name in the directory.</summary>
-    public static bool IsTemporary(string? name) => name is Lock or Staging or Committed;
+    /// <summary>The directory of an inventory's secrets if no option names it, from the current directory.</summary>
+    public static string FindDefault(Topology topology) =>
+        UserPath.Resolve(topology.Deploy.Secrets) ?? $"secrets/{topology.Name}";
+
+    /// <summary>Whether a directory with these entries is empty, or has only what a killed run has left.</summary>
+    public static bool IsUnfinished(List<string> names) =>
+        names.Contains(Committed) || names.TrueForAll(name => name is Lock or Staging);
 
     /// <summary>Whether the file is below a directory of secrets, also through a link.</summary>
     public static bool Contains(string file)
@@ -83,10 +93,13 @@ internal sealed class SecretsDirectory : IDisposable
             return;
         RefuseLinkedParents(files.Select(file => file.Path));
         RefuseOtherSpellings(files);
+        var others = files.Where(file => file.Path != IgnoreFile).ToList();
         try
         {
-            Stage(Deletions, new Content(string.Join('\n', files.Where(f => f.Content is null).Select(f => f.Path))));
-            var written = files.Where(file => file.Content is not null).ToList();
+            // The team's own patterns can miss the waiting files, so these have a .gitignore in any case.
+            Stage(IgnoreFile, files.FirstOrDefault(f => f.Path == IgnoreFile).Content ?? new Content(IgnoreWaiting));
+            Stage(Deletions, new Content(string.Join('\n', others.Where(f => f.Content is null).Select(f => f.Path))));
+            var written = others.FindAll(file => file.Content is not null);
             ParallelWork.ForEach(written, file => Stage(file.Path, file.Content!));
             Sync(Directory.GetFileSystemEntries(PathOf(Staging), "*", SearchOption.AllDirectories), PathOf(Staging));
             Directory.Move(PathOf(Staging), PathOf(Committed));
@@ -98,6 +111,8 @@ internal sealed class SecretsDirectory : IDisposable
         }
 
         MoveIntoPlace();
+        if (files.Contains((IgnoreFile, null)))
+            File.Delete(PathOf(IgnoreFile));
     }
 
     public void Dispose()
@@ -147,6 +162,13 @@ internal sealed class SecretsDirectory : IDisposable
             .ToList();
         RefuseLinkedParents([.. deleted, .. written, .. written.Select(path => $"{Committed}/{path}")]);
 
+        // Copy the .gitignore, because the waiting files still need it.
+        if (written.Remove(IgnoreFile) && File.ReadAllText(Path.Join(committed, IgnoreFile)) != IgnoreWaiting)
+        {
+            File.Delete(PathOf(IgnoreFile));
+            File.Copy(Path.Join(committed, IgnoreFile), PathOf(IgnoreFile));
+        }
+
         // On a disk that ignores case, deleting WEB1.pem would hit a new web1.pem. So delete first, and only once.
         foreach (var path in deleted)
         {
@@ -192,8 +214,17 @@ internal sealed class SecretsDirectory : IDisposable
 
     private void DeleteStaged()
     {
-        if (Directory.Exists(PathOf(Staging)))
-            Directory.Delete(PathOf(Staging), recursive: true);
+        var staging = new DirectoryInfo(PathOf(Staging));
+        if (!staging.Exists)
+            return;
+        if (staging.LinkTarget is null)
+        {
+            Array.ForEach(staging.GetDirectories(), directory => directory.Delete(recursive: true));
+            foreach (var file in staging.GetFiles().Where(file => file.Name != IgnoreFile))
+                file.Delete();
+        }
+
+        staging.Delete(recursive: true);
     }
 
     private static FileStreamOptions NewFile()

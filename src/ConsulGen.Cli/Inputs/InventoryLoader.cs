@@ -14,6 +14,9 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
 {
     private readonly Dictionary<string, Compilation> _compiled = [];
 
+    /// <summary>The directory of the bundles. Null for a command that neither writes nor checks them.</summary>
+    public string? Output { get; init; }
+
     /// <summary>Refuses inventories that would overwrite each other's bundle.</summary>
     /// <exception cref="InputException">Two of them have the same name.</exception>
     public static void RequireDistinctNames(IEnumerable<LoadedInventory> inventories)
@@ -54,8 +57,12 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
     private static bool Extends(LoadedInventory child, string path) =>
         child.Inventory.Bases.Any(file => LinkPolicy.NameOf(file.Location) == LinkPolicy.NameOf(path));
 
-    private LoadedInventory Compile(string path, InventoryFiles input) =>
-        new(path, _compiled.GetOrAdd(path, _ => InventoryCompiler.Compile(input, new() { Profile = profile })));
+    private LoadedInventory Compile(string path, InventoryFiles input)
+    {
+        var origins = Output is null ? null : new SecretOrigins(Output);
+        var options = new CompileOptions { Profile = profile, SecretOrigins = origins };
+        return new(path, _compiled.GetOrAdd(path, _ => InventoryCompiler.Compile(input, options)));
+    }
 
     /// <summary>The inventories that can extend a base: those of the command line, and the files beside it.</summary>
     private IEnumerable<string> ListCandidates(string path)

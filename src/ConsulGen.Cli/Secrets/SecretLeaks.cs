@@ -7,7 +7,7 @@ namespace ConsulGen.Cli;
 /// <summary>Finds the plain secrets that Git tracks or would add.</summary>
 internal static partial class SecretLeaks
 {
-    private const string IgnoreFile = ".gitignore";
+    private const string IgnoreFile = SecretsDirectory.IgnoreFile;
     private const string IgnoreAll = "# Plain secrets. ConsulGen deletes this file when it encrypts them.\n*\n";
 
     /// <summary>The files of a directory of secrets that Git stores in plain text, as paths from there.</summary>
@@ -20,13 +20,36 @@ internal static partial class SecretLeaks
         return
         [
             .. from entry in repository.ListTracked(directory)
-            where entry.Kind == GitKind.File && IsPlainSecret(entry, repository)
+            where entry.Kind == GitKind.File && SecretFiles.IsSecret(entry.Path) && IsStoredPlain(entry, repository)
             select LocalPath.GetRelativePath(directory, Path.Join(repository.Root, entry.Path)),
         ];
     }
 
+    /// <summary>
+    /// The files anywhere in the inventory's repository in which Git stores one of the cluster's secrets, and the
+    /// private keys in the directory of secrets. The paths are from the current directory.
+    /// </summary>
+    private static List<string> ListTrackedCopies(SecretsArguments secrets, string output)
+    {
+        var known = secrets.OpenKnownSecrets();
+        if (known.IsEmpty || GitRepository.Find(secrets.Inventory) is not { } repository)
+            return [];
+        // The hosts' files are most of a repository, and have only what their sources have.
+        var bundles = Path.GetFullPath(output);
+        var skipped = LinkPolicy.IsBelow(bundles, repository.Root) ? $"{repository.Relative(bundles)}/*/hosts/*" : null;
+        var directory = repository.Relative(secrets.Directory);
+        return
+        [
+            .. from file in repository.SearchTracked(KnownSecrets.Pattern, skipped, Limits.Bytes)
+            let isStrayKey = GitEntry.IsAtOrBelow(file.Path, directory) && KnownSecrets.HasPrivateKey(file.Text)
+            where isStrayKey || known.Find(file.Text).Any()
+            select LocalPath.GetRelativePath(".", Path.Join(repository.Root, file.Path)),
+        ];
+    }
+
     /// <summary>The problem for <c>check</c> and <c>secrets --check</c>. Null if Git tracks no plain secret.</summary>
-    public static (string Message, string Advice)? FindLeak(SecretsArguments secrets, CliContext context)
+    /// <param name="output">The directory of the bundles.</param>
+    public static (string Message, string Advice)? FindLeak(SecretsArguments secrets, string output, CliContext context)
     {
         const string Rotate = "If you have pushed them, replace the secrets with `consulgen secrets --rotate all`.";
         var directory = secrets.Directory;
@@ -36,10 +59,16 @@ internal static partial class SecretLeaks
                 $"Encrypt them with `--vault-password-file FILE`, and commit them. Or run `git rm -r --cached "
                     + $"{Shell.Word(directory)}`. {Rotate}"
             );
+        if (ListTrackedCopies(secrets, output) is [_, ..] copies)
+            return (
+                $"Git tracks plain copies of the secrets of {secrets.Topology.Name}: {HostNames.Short(copies)}.",
+                $"Remove the secrets from these files, or remove the files with `git rm --cached`. {Rotate}"
+            );
         if (!SecretsInGit.IsCommitted(directory, secrets.Inventory))
             return null;
         var repository = GitRepository.Find(directory)!;
-        foreach (var file in VaultPasswords.ListPlainFiles(secrets.VaultPasswordFile, context))
+        var passwords = VaultPasswords.ListPlainFiles(secrets.VaultPasswordFile, context);
+        foreach (var file in passwords.Select(ResolveLinks))
             if (GitRepository.Find(file)?.Root == repository.Root)
                 if (repository.ListTracked(file).Any(entry => IsStoredPlain(entry, repository)))
                     return (
@@ -71,8 +100,12 @@ internal static partial class SecretLeaks
 
     /// <summary>Why <c>git add .</c> would leak a secret after the update. Null if it wouldn't.</summary>
     /// <param name="passwordFiles">Those of Ansible Vault. Empty unless the secrets are encrypted.</param>
-    public static string? FindRefusal(SecretsUpdate update, string directory, IEnumerable<string> passwordFiles)
+    public static string? FindRefusal(SecretsUpdate update, SecretsArguments secrets, IEnumerable<string> passwordFiles)
     {
+        var directory = secrets.Directory;
+        if (ListUncoveredCopies(update, secrets) is [_, ..] copies)
+            return $"{directory} has copies of secrets that would stay in plain text, and that Git would no longer "
+                + $"ignore: {HostNames.Short(copies)}. Delete them, or move them out of the repository.";
         if (GitRepository.Find(directory) is not { } repository)
             return null;
         var exposed = ListExposed(repository, directory, update.PlainFiles);
@@ -85,7 +118,8 @@ internal static partial class SecretLeaks
             return $"Git would commit plain secrets in {directory}: {HostNames.Short(exposed)}. Add "
                 + $"--vault-password-file FILE, or add the line * to {LocalPath.Join(directory, IgnoreFile)}.";
 
-        var sameRepository = passwordFiles.Where(file => GitRepository.Find(file)?.Root == repository.Root);
+        var targets = passwordFiles.Select(ResolveLinks);
+        var sameRepository = targets.Where(file => GitRepository.Find(file)?.Root == repository.Root);
         if (ListExposed(repository, ".", [.. sameRepository]) is not [var password, ..])
             return null;
         var isHidden = !update.Files.ContainsKey(IgnoreFile)
@@ -96,6 +130,28 @@ internal static partial class SecretLeaks
             : $"Git would commit the Vault password {password} together with the secrets in {directory}. Move that "
                 + "file out of the repository. Or add it to .gitignore, and remove it from Git.";
     }
+
+    /// <summary>The user's own files with a secret that the update would deprive of their .gitignore.</summary>
+    private static List<string> ListUncoveredCopies(SecretsUpdate update, SecretsArguments secrets)
+    {
+        if (!update.Files.TryGetValue(IgnoreFile, out var ignoreFile) || ignoreFile is not null)
+            return [];
+        var known = secrets.OpenKnownSecrets();
+        var files = Directory.GetFiles(secrets.Directory, "*", SearchOption.AllDirectories);
+        return
+        [
+            .. from path in files.Order(StringComparer.Ordinal)
+            let name = LocalPath.GetRelativePath(secrets.Directory, path)
+            where !update.Files.ContainsKey(name) && name != SecretsDirectory.Lock
+            where DiskEntry.Read(path) is { Kind: EntryKind.File, Length: > 0 and <= Limits.Bytes }
+            let text = File.ReadAllText(path)
+            where KnownSecrets.HasPrivateKey(text) || known.Find(text).Any()
+            select name,
+        ];
+    }
+
+    /// <summary>Git stores only the path of a link, so the file that it leads to counts.</summary>
+    private static string ResolveLinks(string path) => LocalPath.GetRelativePath(".", LinkPolicy.NameOf(path));
 
     /// <summary>The files that Git neither ignores nor encrypts with a filter. They needn't exist.</summary>
     private static List<string> ListExposed(GitRepository repository, string directory, IReadOnlyList<string> files)
@@ -121,16 +177,6 @@ internal static partial class SecretLeaks
     /// <summary>LFS only stores a file elsewhere.</summary>
     private static string? FindEncryptingFilter(GitRepository repository, string relative) =>
         repository.FindFilter(relative) is { } filter and not "lfs" ? filter : null;
-
-    private static bool IsPlainSecret(GitEntry entry, GitRepository repository)
-    {
-        if (SecretFiles.IsSecret(entry.Path))
-            return IsStoredPlain(entry, repository);
-        // Each host has a certificate, and reading all of them would take long.
-        if (entry.Path.EndsWith(".pem", StringComparison.Ordinal) || Path.GetFileName(entry.Path) == SecretFiles.Index)
-            return false;
-        return repository.ReadStored(entry.Hash, Limits.Bytes).AsSpan().IndexOf("PRIVATE KEY-----"u8) >= 0;
-    }
 
     /// <summary>Whether the stored bytes have no known form of encryption, and no filter has changed them.</summary>
     private static bool IsStoredPlain(GitEntry entry, GitRepository repository)

@@ -19,7 +19,10 @@ internal sealed record SecretsArguments(
     /// <summary>The directory of the secrets, from the current directory.</summary>
     public string Directory => DirectoryOption ?? DefaultDirectory;
 
-    private string DefaultDirectory => UserPath.Resolve(Topology.Deploy.Secrets) ?? $"secrets/{Topology.Name}";
+    /// <summary>Whether no branch of Git could bring back the secrets of a removed host.</summary>
+    public bool KeepsUnused => !SecretsInGit.FollowsBranches(Directory, Inventory);
+
+    private string DefaultDirectory => SecretsDirectory.FindDefault(Topology);
 
     /// <summary>
     /// Returns the vault for the secrets, or null if they stay plain text. Ansible's own password encrypts a new
@@ -47,11 +50,14 @@ internal sealed record SecretsArguments(
     /// <summary>Gives access to the secrets for reading. It takes no lock.</summary>
     public StoredSecrets Open(AnsibleVault? vault) => new(new LocalDirectory(Directory), vault);
 
+    public KnownSecrets OpenKnownSecrets() => new(Topology, new LocalDirectory(Directory));
+
     /// <summary>The request of <c>consulgen secrets</c> without any further option.</summary>
     public SecretsRequest CreateRequest(CliContext context) =>
         new(new ExternalSecrets(Topology, context), FormatCommand("secrets"), RepairCommand: FormatCommand("secrets"))
         {
             Inventory = CreateOwnership(context).ChooseOwnerOfSecrets(Directory),
+            KeepsUnused = KeepsUnused,
         };
 
     /// <summary>A command line for the same inventory, directory and password file.</summary>

@@ -9,15 +9,12 @@ internal static class SecretsInGit
     /// Whether Git tracks an index in the directory, and that is in the inventory's repository. A stranger's pull
     /// request can set the path.
     /// </summary>
-    public static bool IsCommitted(string directory, string inventory)
-    {
-        if (!Directory.Exists(directory) || LinkPolicy.WorkTreeOf(inventory) is not { } root)
-            return false;
-        return LinkPolicy.IsBelow(Path.GetFullPath(directory), root)
-            && GitRepository.Find(directory)!.ListTracked(directory).Any(IsIndex);
+    public static bool IsCommitted(string directory, string inventory) =>
+        Tracks(directory, inventory, SecretFiles.Index);
 
-        static bool IsIndex(GitEntry entry) => Path.GetFileName(entry.Path) == SecretFiles.Index;
-    }
+    /// <summary>Whether Git also tracks the private files, so that each branch has its own secrets.</summary>
+    public static bool FollowsBranches(string directory, string inventory) =>
+        Tracks(directory, inventory, SecretFiles.StateKey);
 
     /// <summary>Keeps a stranger's pull request from making a check read the secrets of another repository.</summary>
     /// <exception cref="InputException">A committed link in the directory leads out of the repository.</exception>
@@ -52,5 +49,13 @@ internal static class SecretsInGit
         return from parent in RelativePath.ListParents(LocalPath.GetRelativePath(root, inventory)).Append("")
                orderby parent.Length descending
                select LocalPath.GetRelativePath(".", Path.Join(root, parent));
+    }
+
+    private static bool Tracks(string directory, string inventory, string name)
+    {
+        if (!Directory.Exists(directory) || LinkPolicy.WorkTreeOf(inventory) is not { } root)
+            return false;
+        return LinkPolicy.IsBelow(Path.GetFullPath(directory), root)
+            && GitRepository.Find(directory)!.ListTracked(directory).Any(entry => Path.GetFileName(entry.Path) == name);
     }
 }

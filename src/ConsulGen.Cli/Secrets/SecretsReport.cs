@@ -1,4 +1,5 @@
 using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
 
@@ -35,6 +36,37 @@ internal static class SecretsReport
         foreach (var (action, subject) in Describe(changes))
             context.Out.WriteLine($"{action,-10}  {subject}");
         context.Out.Flush();
+    }
+
+    public static void NoteUnused(SecretsStatus status, SecretsArguments arguments, CliContext context)
+    {
+        if (status.Unused.Count == 0)
+            return;
+        context.Note(
+            $"These secrets stay until `apply` deploys their removal: {HostNames.Short(status.Unused)}. To delete them "
+                + $"now, run: {arguments.FormatCommand("secrets", "--drop-previous", SecretsRequest.Unused)}"
+        );
+    }
+
+    /// <summary>The command that repairs what a check has found. Null if that takes more than an update.</summary>
+    /// <param name="options">Further options for that command.</param>
+    public static string? SuggestUpdate(
+        IReadOnlyList<SecretsProblem> problems,
+        SecretsArguments arguments,
+        CliContext context,
+        params string[] options
+    )
+    {
+        var stored = arguments.Open(vault: null);
+        if (!stored.Directory.Has(SecretFiles.Index) && !stored.Directory.ListDirectories().Any())
+            return arguments.Topology.IsImported
+                ? $"Take over the cluster's secrets: {arguments.FormatCommand("secrets", "--from", "DIRECTORY")}"
+                : $"If the cluster never ran, create its secrets: {arguments.FormatCommand("secrets")} --new-cluster";
+        if (!problems.All(problem => problem.IsFixedByUpdate))
+            return null;
+        if (!stored.HasPlainCluster(arguments.Topology) && arguments.FindVault(context) is null)
+            options = [.. options, "--vault-password-file", "FILE"];
+        return $"To update the secrets, run: {arguments.FormatCommand("secrets", options)}";
     }
 
     /// <summary>A wrong argument ends the command with <see cref="ExitCode.Usage"/>, as in all commands.</summary>

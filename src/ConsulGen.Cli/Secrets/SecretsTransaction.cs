@@ -47,7 +47,7 @@ internal sealed class SecretsTransaction(SecretsArguments arguments, CliContext 
             return update;
         update = SecretLeaks.UpdateIgnoreFile(update, _path, IsEncrypted);
         var passwords = IsEncrypted ? VaultPasswords.ListPlainFiles(arguments.VaultPasswordFile, context) : [];
-        return SecretLeaks.FindRefusal(update, _path, passwords) is { } refusal
+        return SecretLeaks.FindRefusal(update, arguments, passwords) is { } refusal
             ? new SecretsUpdate { Problems = [new SecretsProblem(refusal)] }
             : update;
     }

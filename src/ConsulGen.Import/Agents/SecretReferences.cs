@@ -114,7 +114,7 @@ internal sealed class SecretReferences(FindingBag findings)
         switch (value)
         {
             case ScalarValue { Kind: ScalarKind.String, Text.Length: > 0 } scalar
-                when isSecret || SecretNames.ContainsSecret(scalar.Text):
+                when isSecret || SecretSearch.Contains(scalar.Text):
                 return change(name, scalar);
             case MapValue map when isSecret && inner is null:
                 return map.Select(e => Replace(e.Value, true, name, null, change));

@@ -4,7 +4,7 @@ namespace ConsulGen.Import;
 
 /// <summary>
 /// Guesses whether a text from a running cluster has a secret. A wrong yes only leaves an object unmanaged, and a wrong
-/// no puts a secret into Git. So it says yes more often than <see cref="SecretNames"/>, which blocks builds.
+/// no puts a secret into Git. So it says yes more often than <see cref="SecretSearch"/>, which blocks builds.
 /// </summary>
 /// <param name="known">Secrets that have no telling form, such as the token in use.</param>
 public sealed partial class SecretGuess(IEnumerable<string> known)
@@ -26,22 +26,13 @@ public sealed partial class SecretGuess(IEnumerable<string> known)
 
     public bool IsIn(string text) =>
         _known.Any(secret => text.Contains(secret, StringComparison.Ordinal))
-        || SecretNames.ContainsSecret(text)
+        || SecretSearch.Contains(text)
         || KnownForm().IsMatch(text)
         || Field().Matches(text).Any(field => IsSecretName(field.Groups["name"].Value))
-        || LongWord().Matches(PublicPem().Replace(text, "")).Any(word => LooksRandom(word.Value));
+        || LongWord().Matches(PublicPem().Replace(text, "")).Any(word => SecretValues.LooksRandom(word.Value));
 
     private static bool IsSecretName(string name) =>
         SecretNames.IsName(name) || SecretEnding().IsMatch(JsonNamingPolicy.SnakeCaseLower.ConvertName(name));
-
-    /// <summary>Tells whether upper case, lower case and digits alternate more often than in a name.</summary>
-    private static bool LooksRandom(string word)
-    {
-        var kinds = word.Where(char.IsAsciiLetterOrDigit).Select(char.GetUnicodeCategory).ToList();
-        var changes = kinds.Zip(kinds.Skip(1)).Count(pair => pair.First != pair.Second);
-        // The word has all three kinds, and the kind changes at more than 2 in 5 characters.
-        return kinds.Distinct().Count() == 3 && changes * 5 > kinds.Count * 2;
-    }
 
     [GeneratedRegex("secret|credential|passw|^creds$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex SecretDirectory();

@@ -108,7 +108,7 @@ internal static class ProgramReader
         var variables = new Dictionary<string, Value>();
         foreach (var (name, value) in SupervisorWords.SplitEnvironment(option))
         {
-            if (SecretNames.ContainsSecret($"{name}={value}"))
+            if (SecretSearch.Contains($"{name}={value}"))
                 AddTodo(
                     "The environment of this program contains a secret, which the new program lacks.",
                     "Put it into a file on the host."

@@ -140,7 +140,7 @@ public sealed class ImportVerification
             ListValue list => new ListValue([.. list.Items.Select(i => Masked(i, key) ?? i)]),
             ScalarValue scalar
                 when SecretNames.IsOption(key[(key.LastIndexOf('.') + 1)..])
-                    || SecretNames.ContainsSecret(scalar.Text)
+                    || SecretSearch.Contains(scalar.Text)
                     || _secrets.Any(s => scalar.Text.Contains(s, StringComparison.Ordinal)) => ScalarValue.From(
                 "(secret)"
             ),

@@ -37,4 +37,7 @@ internal sealed record StoredCluster(ClusterSecrets Required, SecretStore Store)
             .Concat(Required.NeedsCa ? [SecretReference.Ca, SecretReference.CaKey, SecretReference.NextCaKey] : []);
         return [.. Store.Entries.Keys.Except(needed)];
     }
+
+    /// <summary>The tokens, certificates and keys of removed hosts and people.</summary>
+    public List<SecretReference> ListUnused() => ListUnneeded().FindAll(secret => secret.IsToken || secret.IsIssued);
 }

@@ -49,7 +49,7 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
 
     private bool IsUpToDate(RequiredCertificate required, CertificateAuthority ca) =>
         _cache.WasVerified(required, ca.Fingerprint)
-        && _cache.IsValidBetween(required, ca, context.Now, context.RenewalDeadline)
+        && _cache.IsValidBetween(required, ca, context.Now, GetDeadline(ca))
         && _store.IsIntact(required.Reference)
         && _store.IsIntact(required.KeyReference);
 
@@ -92,8 +92,14 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
     {
         var expires = CertificateAuthority.GetValidity(pem.Certificates).Expires;
         // A new certificate can't last longer than its CA.
-        return expires <= context.RenewalDeadline && expires < ca.Validity.Expires;
+        return expires <= GetDeadline(ca) && expires < ca.Validity.Expires;
     }
+
+    /// <summary>Another issuer's certificates can have a short life, and ConsulGen can only refuse them.</summary>
+    private DateTime GetDeadline(CertificateAuthority ca) =>
+        ca.CanIssue || context.Request.RenewBefore != SecretsRequest.DefaultRenewBefore
+            ? context.RenewalDeadline
+            : context.Now + SecretsRequest.OverdueBefore;
 
     /// <summary>Issues a certificate for a new key. The old key stays as the previous value.</summary>
     private PemFile Rotate(RequiredCertificate required, PemFile old, CertificateAuthority ca)

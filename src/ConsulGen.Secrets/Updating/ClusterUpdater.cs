@@ -162,11 +162,16 @@ internal sealed class ClusterUpdater(UpdateContext context, ProblemCollector col
     /// <summary>Deletes the certificates and tokens that no host needs. Other secrets may be the last copy.</summary>
     private void DeleteUnneeded()
     {
+        // On a disk that ignores case, WEB1.pem can't stay beside web1.pem.
+        var spellings = _store.Entries.Keys.ToLookup(reference => reference.Text, StringComparer.OrdinalIgnoreCase);
         foreach (var reference in context.Cluster.ListUnneeded())
         {
             var isToken = reference.IsToken;
             var isCertificate = reference.IsIssued;
             if (!isToken && !isCertificate && _store.Get(reference) is not null)
+                continue;
+            var canStay = isToken || (isCertificate && spellings[reference.Text].Count() == 1);
+            if (canStay && context.KeepsUnused && !context.Cluster.IsRotating(reference))
                 continue;
             if (isToken)
                 _log.AddChange(SecretAction.Deleted, "ACL token", reference.Name);

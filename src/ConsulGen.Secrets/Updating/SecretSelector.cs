@@ -23,6 +23,8 @@ internal static class SecretSelector
         var selected = new List<SelectedSecret>();
         foreach (var name in request.Names)
         {
+            if (step == RotationStep.DropPrevious && name == SecretsRequest.Unused)
+                continue;
             var isAll = name == SecretsRequest.All;
             var named = isAll ? ListAll(clusters) : Find(clusters, name);
             new RotationOrder(name, named, request.SecretsCommand).Check(step);

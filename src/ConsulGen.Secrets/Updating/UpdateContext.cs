@@ -29,6 +29,11 @@ internal sealed record UpdateContext(StoredCluster Cluster, SecretsRequest Reque
     /// <summary>Certificates that expire by this time are renewed.</summary>
     public DateTime RenewalDeadline => Now + Request.RenewBefore;
 
+    /// <summary>No rotation replaces unused secrets, so one of everything or of all tokens deletes them.</summary>
+    public bool KeepsUnused =>
+        Request.KeepsUnused
+        && !Request.Names.Any(name => name is SecretsRequest.Unused or SecretsRequest.All or SecretFiles.Tokens);
+
     /// <summary>
     /// Whether a missing secret that all hosts share may be created: for a new cluster, or if the index shows that the
     /// cluster never had it.

@@ -14,7 +14,7 @@ public sealed class AnsibleExportTests
         var more = scratch.Write(
             "more.yaml",
             """
-            consul: { vars: { password: s3cr3t }, children: { nested: { hosts: { consul1: } } } }
+            consul: { vars: { unused: value }, children: { nested: { hosts: { consul1: } } } }
             web: { hosts: { web1: { ansible_host: !unsafe 10.0.1.1 } } }
             """
         );

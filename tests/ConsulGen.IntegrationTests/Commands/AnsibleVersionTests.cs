@@ -127,7 +127,8 @@ public sealed class AnsibleVersionTests : IDisposable
         Assert.Contains("error encrypted-variable: `motto`", refused.Out);
         Assert.False(File.Exists(_scratch["hosts.json"]));
 
-        File.AppendAllText(_scratch["prod.yml"], " # consulgen:ignore encrypted-variable it is public\n");
+        const string Allowed = "# consulgen:ignore encrypted-variable it is public\ndatacenters:";
+        _scratch.WriteExactly("prod.yml", File.ReadAllText(_scratch["prod.yml"]).Replace("datacenters:", Allowed));
         Assert.Equal(0, Launch("prepare", "prod.yml").ExitCode);
         Assert.DoesNotContain("other", File.ReadAllText(_scratch["hosts.json"]));
         Assert.DoesNotContain("unused-suppression", Launch("lint", "prod.yml").Out);

@@ -53,6 +53,84 @@ public sealed class SecretLeakTests : SecretsFixture
         Says("Git tracks the Vault password", Fail(Secured, ["--check", .. vault]));
     }
 
+    [ConditionalFact("git")]
+    public void a_link_to_a_vault_password_elsewhere_is_no_leak()
+    {
+        using var home = new ScratchDirectory();
+        Git("init", "-q");
+        File.CreateSymbolicLink(Scratch["password"], home.Write("password", "correct horse\n"));
+        string[] vault = ["--vault-password-file", Scratch["password"]];
+        Succeed(Secured, ["--new-cluster", .. vault]);
+        Git("add", ".");
+
+        Succeed(Secured, ["--check", .. vault]);
+    }
+
+    [ConditionalFact("git")]
+    public void a_tracked_copy_of_a_secret_fails_the_check_wherever_it_is()
+    {
+        Git("init", "-q");
+        Succeed(Secured, "--new-cluster");
+        Scratch.Write("notes/a.txt", $"Use {Read("management.token")} for that.");
+        Scratch.Write("notes/b.yml", "key: |\n  " + Read("ca-key.pem").Replace("\n", "\n  ", StringComparison.Ordinal));
+        Scratch.Write("notes/c.txt", Uuid);
+        Git("add", ".");
+
+        Assert.Matches(@"plain copies of the secrets of prod: \S*a.txt\W+(and )?\S*b.yml\.", Fail(Secured, "--check"));
+    }
+
+    [Fact]
+    public void encrypting_uncovers_no_plain_copy()
+    {
+        Succeed(Secured, "--new-cluster");
+        Write("management.token.bak", Read("management.token"));
+
+        Says("management.token.bak", Fail(Secured, "--vault-password-file", Scratch.Write("password", "horse\n")));
+    }
+
+    [Fact]
+    public void a_secret_of_the_cluster_does_not_reach_the_bundle()
+    {
+        const string Inventory = Secured + "deploy: { secrets: keys }\n";
+        Succeed(Inventory, "--new-cluster");
+        Scratch.Write("note", Read("management.token"));
+        Scratch.Write("prod.yml", Inventory + "files: { note: { source: note, dest: /etc/note } }");
+
+        Says("has the cluster's secret `management.token`", Build().Out);
+    }
+
+    [ConditionalFact("git")]
+    public void an_ignored_file_reaches_only_an_ignored_bundle()
+    {
+        Git("init", "-q");
+        Scratch.Write("private", "anything\n");
+        Scratch.Write("prod.yml", Secured + "files: { own: { source: private, dest: /etc/own } }");
+        Scratch.Write(".git/info/exclude", "/private\n");
+        Assert.Equal(0, Build().ExitCode);
+
+        Scratch.Write(".gitignore", "/private\n/output\n");
+        Assert.Equal(0, Build().ExitCode);
+
+        Scratch.Write(".gitignore", "/private\n");
+        Says("because of the pattern `/private` at `.gitignore:1`", Build().Out);
+
+        Git("add", "--force", "private");
+        Assert.Equal(0, Build().ExitCode);
+    }
+
+    [ConditionalFact("git")]
+    public void git_ignores_a_copy_of_an_exported_host()
+    {
+        Git("init", "-q");
+        Succeed(Secured, "--new-cluster");
+        Assert.Equal(0, Tool.Run("export", Scratch["prod.yml"], "--secrets", Keys, "-o", Scratch["export"]).ExitCode);
+        Directory.Move(Scratch["export/web1"], Scratch["web1"]);
+
+        Git("check-ignore", "web1/install.conf");
+    }
+
+    private ProgramResult Build() => Tool.Run("build", Scratch["prod.yml"], "-o", Scratch["output"]);
+
     private void Git(params string[] arguments)
     {
         var ran = Run.Program("git", arguments, directory: Scratch.Path);

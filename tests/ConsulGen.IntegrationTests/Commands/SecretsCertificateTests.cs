@@ -7,9 +7,9 @@ public sealed class SecretsCertificateTests : SecretsFixture
     {
         Succeed(Secured, "--new-cluster");
         var files = Files();
-        Now += TimeSpan.FromDays(334);
+        Now += TimeSpan.FromDays(294);
         Assert.Equal("", Succeed(Secured).Out);
-        Assert.Equal("renewed     certificate of server1, web1, web2\n", Succeed(Secured, "--renew-before", "5w").Out);
+        Assert.Equal("renewed     certificate of server1, web1, web2\n", Succeed(Secured, "--renew-before", "11w").Out);
         Assert.Equal(
             ["hosts/dc1/server1.pem", "hosts/dc1/web1.pem", "hosts/dc1/web2.pem", "index.json"],
             ChangedSince(files)

@@ -40,7 +40,7 @@ public sealed class SecretsTests : SecretsFixture
         );
 
         var files = Files();
-        Now += TimeSpan.FromDays(300);
+        Now += TimeSpan.FromDays(290);
         Assert.Equal("", Succeed(Secured).Out);
         Assert.Equal(files, Files());
     }
@@ -153,7 +153,7 @@ public sealed class SecretsTests : SecretsFixture
         var files = Files();
         Assert.Equal(
             ["deleted     certificate of web2", "deleted     ACL token of dc1.web2.agent"],
-            Succeed(Edit(Secured, "[1:2]", "[1:1]")).Lines
+            Succeed(Edit(Secured, "[1:2]", "[1:1]"), "--drop-previous", "unused").Lines
         );
         Assert.Equal(["hosts/dc1/web2-key.pem", "hosts/dc1/web2.pem", "index.json"], ChangedSince(files));
     }

@@ -195,7 +195,7 @@ public sealed class HostsFromTests : IDisposable
         {
             var output = Run("lint", "--format", format).Out;
             Assert.Contains("a.json", output, StringComparison.Ordinal);
-            Assert.DoesNotMatch("s3cr3t|password", output);
+            Assert.DoesNotContain("s3cr3t", output, StringComparison.Ordinal);
         }
 
         var column = File.ReadAllText(_scratch["a.json"]).IndexOf("\"10.0.1.1\"", StringComparison.Ordinal) + 1;
@@ -206,6 +206,7 @@ public sealed class HostsFromTests : IDisposable
     public void an_inventory_removes_a_host_to_which_its_base_adds_settings()
     {
         Compile("hosts_from: { group: east }, hosts: { w2: { zone: z } }");
+        _scratch.Write("a.json", Ansible.Replace("s3cr3t", "x", StringComparison.Ordinal));
         _scratch.Write("prod.yml", "extends: inventory.yml\ndatacenters: {dc1: {clients: {hosts: {w2: null}}}}");
         Assert.Equal(0, Run("build", "prod.yml").ExitCode);
         var hosts = Directory.GetDirectories(_scratch["output/prod/hosts/dc1"]).Select(Path.GetFileName);

@@ -34,10 +34,10 @@ public sealed class SecretsUpdaterTests
     }
 
     [Fact]
-    public void a_certificate_is_renewed_30_days_before_it_expires_and_keeps_its_key()
+    public void a_certificate_is_renewed_70_days_before_it_expires_and_keeps_its_key()
     {
         Create();
-        _now = _now.AddDays(334);
+        _now = _now.AddDays(294);
         Assert.Empty(Apply(Request).Files);
         Assert.Empty(SecretsChecker.Check(_topology, Stored, _now, Request.RenewBefore).Problems);
 

@@ -9,6 +9,7 @@ public sealed class BundleSecretTests
     {
         ["site.key"] = $"-----BEGIN EC PRIVATE KEY-----\n{Password}\n-----END EC PRIVATE KEY-----\n",
         ["unit.liquid"] = $"[Service]\nExecStart=/bin/true\nEnvironment=DB_PASSWORD={Password}\n",
+        ["neutral.liquid"] = "[Service]\nExecStart=/bin/true\nEnvironment=DB_PASSWORD={{ vars.x }}\n",
         ["vars.liquid"] = "[Service]\nExecStart=/bin/true {{ vars.db_password }}\n",
     };
 
@@ -22,6 +23,8 @@ public sealed class BundleSecretTests
     [InlineData($"kv: {{ shop/db: 'postgres://shop:{Password}@db/shop' }}")]
     [InlineData("templates: { consul.service: unit.liquid }")]
     [InlineData($"vars: {{ db_password: {Password} }}\ntemplates: {{ consul.service: vars.liquid }}")]
+    [InlineData($"vars: {{ x: {Password} }}\ntemplates: {{ consul.service: neutral.liquid }}")]
+    [InlineData($"vars: {{ pass: a1b2c, db_password: {Password} }}\ntemplates: {{ consul.service: vars.liquid }}")]
     [InlineData($"header: 'From https://git:{Password}@example.org/'")]
     public void a_secret_is_one_error_that_does_not_show_it(string line)
     {
@@ -42,23 +45,27 @@ public sealed class BundleSecretTests
     [InlineData($"vars: {{ db_password: {Password} }}")]
     [InlineData("apps: { shop: { user: shop, files: { a.conf: { text: 'Authorization: Bearer {{ token }}' } } } }")]
     [InlineData("# consulgen:ignore secret-in-bundle an example\nfiles: { a: { text: 'token = abcd', dest: /etc/a } }")]
+    [InlineData("services: { web: { port: 80, tags: [lb.sticky.cookie=true], meta: { requires_token: 'true' } } }")]
+    [InlineData("backup: { after: [gpg, --encrypt, --recipient, backup, '${file}'] }")]
+    [InlineData("backup: { after: [openssl, enc, -pass, 'file:/root/backup.key', -in, '${file}'] }")]
+    [InlineData("environment: { DB_PASSWORD: /run/secrets/db }")]
     public void what_is_no_secret_in_the_bundle_builds(string line) =>
         Assert.Empty(Inputs.Findings(Write(line)).Where(f => f.Severity > Severity.Info).Select(Inputs.Show));
 
-    [Theory]
-    [InlineData($"requirepass {Password}", true)]
-    [InlineData($"machine example.org login backup password {Password}", true)]
-    [InlineData($"<password>{Password}</password>", true)]
-    [InlineData($"Authorization: Bearer {Password}", true)]
-    [InlineData($"mysql -p{Password} shop", true)]
-    [InlineData("-----BEGIN PGP PRIVATE KEY BLOCK-----", true)]
-    [InlineData("-----BEGIN CERTIFICATE-----", false)]
-    [InlineData("password requisite pam_pwquality.so", false)]
-    [InlineData("curl -u \"$user:$password\" -H \"Authorization: Bearer $token\" example.org", false)]
-    [InlineData("token = os.environ['TOKEN']", false)]
-    [InlineData("private_key = /etc/app2/key.pem", false)]
-    public void a_line_of_a_file_is_told_apart(string line, bool isSecret) =>
-        Assert.Equal(isSecret, DocumentSecret.Find(line).Any());
+    [Fact]
+    public void a_list_of_hosts_is_searched_as_a_whole()
+    {
+        using var scratch = new ScratchDirectory();
+        scratch.Write("hosts.json", $$"""{ "s1": { "address": "10.0.0.1", "db_password": "{{Password}}" } }""");
+        var path = scratch.Write(
+            "prod.yml",
+            "consul: { version: 2.1.1 }\ndatacenters: { dc1: { servers: { hosts_from: { file: hosts.json } } } }"
+        );
+
+        var lint = Tool.Run("lint", path);
+        Assert.Matches(@"error secret-in-bundle: .* line 1 of \S*hosts.json \(db_password\)", lint.Out);
+        Assert.DoesNotContain(Password, lint.Out, StringComparison.Ordinal);
+    }
 
     public static TheoryData<string> Examples => [.. Repository.Inventories];
 

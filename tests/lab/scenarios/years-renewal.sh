@@ -19,8 +19,8 @@ says 'Note: secrets/staging/hosts/dc1/server1.pem expires on'
 renew
 
 # On that day, the renewed certificates aren't valid yet, so the command replaces them with older ones.
-succeeds faketime -f -300d consulgen secrets staging.yml
-push 'Let 300 days pass'
+succeeds faketime -f -280d consulgen secrets staging.yml
+push 'Let 280 days pass'
 sed -i s/INFO/WARN/ staging.yml
 succeeds consulgen prepare staging.yml
 [[ ! $(git status --porcelain secrets) ]]

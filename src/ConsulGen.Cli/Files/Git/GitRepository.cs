@@ -18,6 +18,7 @@ internal sealed class GitRepository : IDisposable
     private readonly GitBatch _descriptions;
     private readonly GitBatch _contents;
     private readonly GitBatch _filters;
+    private readonly GitBatch _ignores;
     private readonly DirectoryAnswers<List<GitEntry>> _index;
 
     private GitRepository(string root)
@@ -26,6 +27,8 @@ internal sealed class GitRepository : IDisposable
         _descriptions = new GitBatch(() => Start("cat-file", "--batch-check"), Failure);
         _contents = new GitBatch(() => Start("cat-file", "--batch"), Failure);
         _filters = new GitBatch(() => Start("check-attr", "--stdin", "-z", "filter"), Failure);
+        // With the index, Git would go through all of its entries for each path.
+        _ignores = new GitBatch(() => StartCheckIgnore("--non-matching", "--no-index"), Failure);
         _index = new(directory =>
         {
             var entries = new List<GitEntry>();
@@ -101,9 +104,7 @@ internal sealed class GitRepository : IDisposable
     /// <remarks>Git ignores no file that it tracks.</remarks>
     public List<IgnoreMatch> FindIgnored(IEnumerable<string> paths)
     {
-        var start = Start("check-ignore", "--verbose", "-z", "--stdin");
-        // This command refuses the option, and takes its paths literally anyway.
-        start.ArgumentList.Remove("--literal-pathspecs");
+        var start = StartCheckIgnore();
         var result = ExternalProgram.Run(start, string.Concat(paths.Select(path => $"./{Relative(path)}\0")));
         var matches = new List<IgnoreMatch>();
         foreach (var fields in result.ExitCode == 1 ? [] : Check(result).Output.Split('\0').Chunk(4))
@@ -114,6 +115,39 @@ internal sealed class GitRepository : IDisposable
         }
 
         return matches;
+    }
+
+    /// <summary>
+    /// Like <see cref="FindIgnored"/>, for one path and only for a <c>.gitignore</c> of the work tree. Other patterns
+    /// differ from clone to clone.
+    /// </summary>
+    public IgnoreMatch? FindSharedIgnorePattern(string path)
+    {
+        var relative = Relative(path);
+        var (file, line, pattern, _) = _ignores.Ask($"./{relative}\0", answer =>
+            (answer.ReadField('\0'), answer.ReadField('\0'), answer.ReadField('\0'), answer.ReadField('\0'))
+        );
+        var isShared = Path.GetFileName(file) == ".gitignore" && !Path.IsPathRooted(file);
+        return isShared && !pattern.StartsWith('!') && !ListTracked(path).Any()
+            ? new IgnoreMatch(relative, pattern, $"{file}:{line}")
+            : null;
+    }
+
+    /// <summary>The text files of the index that match an extended regular expression, with their content.</summary>
+    /// <param name="skipped">A pattern for paths from the root, in which <c>*</c> also matches slashes.</param>
+    /// <returns>Paths from the root. It leaves out files that are larger than the limit.</returns>
+    public IEnumerable<(string Path, string Text)> SearchTracked(string expression, string? skipped, int maxBytes)
+    {
+        var start = Start("grep", "--cached", "--no-recurse-submodules", "--no-color", "-lzIE", "-e", expression, "--");
+        start.ArgumentList.Remove("--literal-pathspecs");
+        start.Environment["LC_ALL"] = "C";
+        if (skipped is not null)
+            start.ArgumentList.Add(":(exclude)" + skipped);
+        var result = ExternalProgram.Run(start, "");
+        var paths = result.ExitCode == 1 ? "" : Check(result).Output;
+        foreach (var path in paths.Split('\0', StringSplitOptions.RemoveEmptyEntries))
+            if (FindObject($":0:{path}") is { } file && ReadStored(file.Hash, maxBytes) is { } bytes)
+                yield return (path, Encoding.UTF8.GetString(bytes));
     }
 
     /// <summary>The name of the filter that stores a file, such as <c>git-crypt</c>. Null if it has none.</summary>
@@ -191,6 +225,15 @@ internal sealed class GitRepository : IDisposable
         _descriptions.Dispose();
         _contents.Dispose();
         _filters.Dispose();
+        _ignores.Dispose();
+    }
+
+    private ProcessStartInfo StartCheckIgnore(params string[] options)
+    {
+        var start = Start(["check-ignore", "--verbose", "-z", "--stdin", .. options]);
+        // This command refuses the option, and takes its paths literally anyway.
+        start.ArgumentList.Remove("--literal-pathspecs");
+        return start;
     }
 
     private ProcessStartInfo Start(params string[] arguments)

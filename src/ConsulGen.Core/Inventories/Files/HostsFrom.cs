@@ -46,6 +46,14 @@ public sealed class HostsFrom
     internal IEnumerable<SourceText> Exports =>
         _exports.Select(export => new SourceText(export.Key, _lists[export.Value].WriteUsed()));
 
+    /// <summary>The whole files, as Git would get them, each with the value that names it.</summary>
+    internal IEnumerable<(SourceText File, SourceSpan Name)> WholeLists =>
+        from list in _lists
+        let name = _selections[list.Value][0].Options["file"]!
+        let isNew = _exports.ContainsValue(list.Key)
+        let path = ReferencedFiles.Resolve(name.Text, name.Span)
+        select (isNew ? new SourceText(path, list.Value.WriteUsed()) : list.Key, name.Span);
+
     /// <summary>The paths of the files that an export of <c>deploy.ansible_inventory</c> writes.</summary>
     internal SortedSet<string> ExportPaths { get; } = new(StringComparer.Ordinal);
 

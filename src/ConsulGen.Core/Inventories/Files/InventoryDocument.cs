@@ -21,6 +21,9 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
     /// <summary>The files that <c>hosts_from</c> names, without the values that it doesn't use.</summary>
     public IEnumerable<SourceText> HostLists => _hostsFrom.Lists;
 
+    /// <inheritdoc cref="HostsFrom.WholeLists"/>
+    public IEnumerable<(SourceText File, SourceSpan Name)> WholeHostLists => _hostsFrom.WholeLists;
+
     /// <inheritdoc cref="HostsFrom.Exports"/>
     public IEnumerable<SourceText> HostExports => _hostsFrom.Exports;
 

@@ -39,6 +39,9 @@ public sealed class ReferencedFiles(FileReader? read)
     /// <summary>In the order in which they were read.</summary>
     internal List<ContentRead> ContentReads { get; } = [];
 
+    /// <summary>Each file that was read, with the first value that names it.</summary>
+    public Dictionary<SourceText, SourceSpan> Names { get; } = [];
+
     /// <summary>The templates and policies that were read.</summary>
     public IEnumerable<SourceText> Content =>
         _results.Where(r => r.Key.Directory is not null).Select(r => r.Value.Text).OfType<SourceText>();
@@ -89,6 +92,8 @@ public sealed class ReferencedFiles(FileReader? read)
             : _results.GetOrAdd(key, _ => read(key.Path, directory));
         if (result.Text is null)
             findings.Add(rule, span, $"The file `{name.Truncate()}` can't be read. {result.Problem}", help);
+        else
+            Names.TryAdd(result.Text, span);
         return result.Text;
     }
 

@@ -15,7 +15,7 @@ internal sealed class PlaintextSecret : DeclaredKeyRule
                 $"The secret {secret.Name} is in plain text, so it would also be in the generated files and in Git.",
                 "Use `env: VARIABLE`, which `consulgen secrets` reads, or `file: PATH` for a file on the host."
             );
-        var withValue = topology.KvPairs.Where(pair => pair.Value.Length > 0);
+        var withValue = topology.KvPairs.Where(pair => SecretValues.CanBeSecret(pair.Value));
         foreach (var pair in withValue.Where(pair => SecretNames.IsName(pair.Key.Split('/')[^1])))
             report(
                 pair.Span,
@@ -33,7 +33,7 @@ internal sealed class PlaintextSecret : DeclaredKeyRule
         var value = visit.Entry.Value;
         if (visit.Key is not { } key)
         {
-            CheckFreeForm(value, SecretNames.IsName(visit.Entry.Key), visit.Name, report);
+            CheckFreeForm(value, HasSecretName(visit.Entry), visit.Name, report);
             return true;
         }
 
@@ -79,6 +79,11 @@ internal sealed class PlaintextSecret : DeclaredKeyRule
     private static bool IsHarmlessHeader(MapValue map) =>
         map["name"] is ScalarValue name && map["value"] is not null && !SecretNames.IsName(name.Text);
 
+    private static bool HasSecretName(Entry entry) =>
+        entry.Value is ScalarValue scalar
+            ? SecretSearch.IsSecretSetting(entry.Key, scalar.Text)
+            : SecretNames.IsName(entry.Key);
+
     /// <summary>Looks for secrets in a value whose keys Consul's table doesn't define.</summary>
     /// <param name="hasSecretName">The name of a parent key shows that the value is a secret.</param>
     private static void CheckFreeForm(Value value, bool hasSecretName, string where, Report report)
@@ -86,28 +91,19 @@ internal sealed class PlaintextSecret : DeclaredKeyRule
         switch (value)
         {
             case ScalarValue { Kind: ScalarKind.String, Text.Length: > 0 } scalar
-                when hasSecretName || SecretNames.ContainsSecret(scalar.Text):
-                report(
-                    scalar.Span,
-                    $"`{where}` contains a secret in plain text, so it would also be in the generated files and in "
-                        + $"Git.",
-                    where switch
-                    {
-                        "environment" => "Put it into a file on the host, and name that in "
-                            + "`systemd.Service.EnvironmentFile`.",
-                        "systemd" => "Use an `EnvironmentFile` on the host.",
-                        "supervisor" or "nginx" => "Use a file on the host.",
-                        _ =>
-                            "Replace the value with `{ secret: my_secret }`, and add `my_secret: { env: MY_SECRET }` "
-                                + "to `secrets`. Put the value into this environment variable when you run `consulgen "
-                                + "secrets`.",
-                    }
-                );
+                when (hasSecretName && SecretValues.CanBeSecret(scalar.Text)) || SecretSearch.Contains(scalar.Text):
+                ReportFreeForm(scalar, where, report);
                 break;
             case ListValue list:
                 var isSecret = SecretNames.FindArguments(list.Items.Select(i => (i as ScalarValue)?.Text));
                 foreach (var (index, item) in list.Items.Index())
-                    CheckFreeForm(item, hasSecretName || isSecret[index], where, report);
+                {
+                    if (isSecret[index])
+                        ReportFreeForm(item, where, report);
+                    else
+                        CheckFreeForm(item, hasSecretName, where, report);
+                }
+
                 break;
             case MapValue map:
                 // A key `name` doesn't inherit this from its parent. In a jwt-provider, for example, the name of a
@@ -115,11 +111,29 @@ internal sealed class PlaintextSecret : DeclaredKeyRule
                 foreach (var entry in map.Entries)
                     CheckFreeForm(
                         entry.Value,
-                        (hasSecretName && entry.Key != "name") || SecretNames.IsName(entry.Key),
+                        (hasSecretName && entry.Key != "name") || HasSecretName(entry),
                         where,
                         report
                     );
                 break;
         }
     }
+
+    private static void ReportFreeForm(Value value, string where, Report report) =>
+        report(
+            value.Span,
+            $"`{where}` contains a secret in plain text, so it would also be in the generated files and in "
+                + $"Git.",
+            where switch
+            {
+                "environment" => "Put it into a file on the host, and name that in "
+                    + "`systemd.Service.EnvironmentFile`.",
+                "systemd" => "Use an `EnvironmentFile` on the host.",
+                "supervisor" or "nginx" => "Use a file on the host.",
+                _ =>
+                    "Replace the value with `{ secret: my_secret }`, and add `my_secret: { env: MY_SECRET }` "
+                        + "to `secrets`. Put the value into this environment variable when you run `consulgen "
+                        + "secrets`.",
+            }
+        );
 }

@@ -10,13 +10,12 @@ internal sealed class PlaintextSecretInKey : LintRule
     public override void Check(Topology topology, Report report)
     {
         // Many keys can name one file, and then share its text.
-        var linesByText = new Dictionary<string, List<int>>(ReferenceEqualityComparer.Instance);
-        var pairs = topology.KvPairs.Where(pair => FindLines(pair.Value).Count > 0);
+        var linesByText = new Dictionary<string, string?>(ReferenceEqualityComparer.Instance);
+        var pairs = topology.KvPairs.Where(pair => FindLines(pair.Value) is not null);
         foreach (var pair in pairs.DistinctBy(pair => (pair.Span, pair.Value)))
         {
-            var lines = FindLines(pair.Value);
             var document = pair.File is { } file ? $"`{Path.GetFileName(file.Location)}`" : "this key's value";
-            var place = (lines.Count == 1 ? "line " : "lines ") + string.Join(", ", lines).Truncate();
+            var place = FindLines(pair.Value);
             report(
                 pair.Span,
                 $"A secret is in plain text in {place} of {document}, so it would also be in the generated files "
@@ -27,7 +26,7 @@ internal sealed class PlaintextSecretInKey : LintRule
             );
         }
 
-        List<int> FindLines(string text) =>
-            linesByText.GetOrAdd(text, _ => [.. DocumentSecret.Find(text).Select(secret => secret.Line)]);
+        string? FindLines(string text) =>
+            linesByText.GetOrAdd(text, _ => SecretInBundle.DescribeLines(SecretSearch.Find(text)));
     }
 }

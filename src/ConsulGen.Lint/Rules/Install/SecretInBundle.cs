@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
@@ -13,19 +11,18 @@ namespace ConsulGen.Lint;
 public sealed class SecretInBundle : LintRule
 {
     private const string Consequence = "so it would also be in the generated files and in Git";
-    private const string FalseAlarm = "If it is no secret, add `# consulgen:ignore secret-in-bundle REASON` here.";
+    private const int MaxLines = 10;
+
+    public const string Rule = "secret-in-bundle";
+    public const string FalseAlarm = "If it is no secret, add `# consulgen:ignore secret-in-bundle REASON` here.";
 
     /// <summary>Reports the secrets in the team's own files and commands, as each host gets them.</summary>
     public override void Check(Topology topology, Report report)
     {
         report = OncePerPosition(report);
         foreach (var (span, name, text, help) in ListTexts(topology))
-            if (DocumentSecret.Find(text).FirstOrDefault() is { } secret)
-                report(
-                    span,
-                    $"A secret is in plain text in line {secret.Line} of {name}, {Consequence}.",
-                    $"{help} {FalseAlarm}"
-                );
+            if (DescribeLines(SecretSearch.Find(text)) is { } lines)
+                report(span, $"A secret is in plain text in {lines} of {name}, {Consequence}.", $"{help} {FalseAlarm}");
     }
 
     /// <summary>
@@ -37,15 +34,16 @@ public sealed class SecretInBundle : LintRule
     {
         if (written.Count == 0)
             return false;
-        var reportedLines = findings.Findings.Where(f => f.Rule == "plaintext-secret").Select(f => LineOf(f.Span));
+        var reported = findings.Findings.Where(f => f.Rule == "plaintext-secret");
+        var reportedLines = reported.Select(f => LineOf(f.Span)).ToHashSet();
         var checkedTexts = ListTexts(topology).Select(own => own.Text).Concat(topology.KvPairs.Select(p => p.Value));
-        var known = checkedTexts.SelectMany(DocumentSecret.Find).Select(secret => secret.Text).ToHashSet();
-        var wanted = written.Where(secret => !known.Contains(secret.Text)).ExceptBy(reportedLines, s => LineOf(s.Span));
+        var known = checkedTexts.SelectMany(SecretSearch.Find).Select(secret => secret.Text).ToHashSet();
+        var wanted = written.Where(s => !known.Contains(s.Match.Text) && !reportedLines.Contains(LineOf(s.Span)));
 
-        var found = FindInBundle(topology, [.. wanted]);
+        var found = BundleSearch.Find(topology, [.. wanted], known);
         foreach (var (secret, path) in found)
             findings.Add(
-                "secret-in-bundle",
+                Rule,
                 secret.Span,
                 $"This value puts a secret in plain text into `{path}`, which you commit to Git.",
                 $"Put the secret into a file on the host with your own tools, and name only that file. {FalseAlarm}"
@@ -55,29 +53,14 @@ public sealed class SecretInBundle : LintRule
         static (SourceText?, int) LineOf(SourceSpan span) => (span.Source, span.Line);
     }
 
-    /// <returns>Each secret that a file has, with the first such path in ordinal order.</returns>
-    private static List<(WrittenSecret Secret, string Path)> FindInBundle(Topology topology, List<WrittenSecret> wanted)
-    {
-        if (wanted.Count == 0)
-            return [];
-        var parts = wanted.Select(secret => secret.PlainPart).Distinct().ToArray();
-        var search = SearchValues.Create(parts, StringComparison.Ordinal);
-        var hits = new ConcurrentBag<(string Part, string Path)>();
-        var bundle = BundleBuilder.Build(topology);
-        ParallelWork.For(bundle.Parts, index =>
+    /// <summary>Such as "line 3" or "lines 3, 7". Null if there is no secret.</summary>
+    public static string? DescribeLines(IEnumerable<SecretMatch> secrets) =>
+        secrets.Select(secret => secret.Line).Distinct().Take(MaxLines + 1).ToList() switch
         {
-            foreach (var file in bundle.Part(index).Where(file => file.Text.AsSpan().ContainsAny(search)))
-                foreach (var part in parts.Where(part => file.Text.Contains(part, StringComparison.Ordinal)))
-                    hits.Add((part, file.Path));
-        });
-        var paths = hits.ToLookup(hit => hit.Part, hit => hit.Path);
-        return
-        [
-            .. from secret in wanted
-            where paths.Contains(secret.PlainPart)
-            select (secret, paths[secret.PlainPart].Min(StringComparer.Ordinal)!),
-        ];
-    }
+            [] => null,
+            [var line] => $"line {line}",
+            var lines => $"lines {string.Join(", ", lines.Take(MaxLines))}{(lines.Count > MaxLines ? ", …" : "")}",
+        };
 
     private static IEnumerable<OwnText> ListTexts(Topology topology) =>
         topology.Managed.Hosts.SelectMany(host => ListTexts(host, topology)).Distinct();

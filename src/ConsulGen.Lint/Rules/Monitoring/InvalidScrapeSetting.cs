@@ -67,7 +67,7 @@ internal sealed class InvalidScrapeSetting() : LintRule(isConfigurable: false)
         var inTexts = client
             .Without(RelabelKeys)
             .Leaves()
-            .Where(value => value.Texts().Any(SecretNames.ContainsSecret));
+            .Where(value => value.Texts().Any(SecretSearch.Contains));
         foreach (var secret in named.Where(e => SecretNames.IsName(e.Key)).Select(e => e.Value).Concat(inTexts))
             report(
                 secret.Span,

@@ -12,7 +12,7 @@ internal sealed class CertificatesExpired : RiskRule
         foreach (var secrets in change.Secrets.Where(secrets => secrets.New is not null && secrets.Cluster.NeedsCa))
         {
             // The key of each group says whether its certificates have already expired.
-            var due = secrets.New!.Secrets.Where(s => s.Value.Expires - today <= SecretsRequest.DefaultRenewBefore);
+            var due = secrets.New!.Secrets.Where(s => s.Value.Expires - today <= SecretsRequest.OverdueBefore);
             foreach (var certificates in due.GroupBy(s => s.Value.Expires < today))
             {
                 var haveExpired = certificates.Key;

@@ -77,6 +77,9 @@ public sealed class SecretFinder
         return secrets;
     }
 
+    /// <summary>Hides a secret that has no telling name or form in the lines that reports quote.</summary>
+    public void Add(SourceSpan secret) => _spans.Add(secret);
+
     /// <summary>Replaces all secrets in the text.</summary>
     public string Hide(string text)
     {
@@ -149,17 +152,18 @@ public sealed class SecretFinder
     }
 
     /// <param name="parent">The key of the node.</param>
-    private void Walk(YamlNode node, string parent)
+    /// <param name="isDocument">Whether the node is below a key whose texts are documents.</param>
+    private void Walk(YamlNode node, string parent, bool isDocument = false)
     {
-        if (node is YamlScalar scalar && SecretNames.ContainsSecret(scalar.Text))
+        isDocument |= parent is "kv" or "text";
+        if (node is YamlScalar scalar && !isDocument && SecretSearch.Contains(scalar.Text))
             AddAll(scalar);
         else if (node is YamlSequence sequence)
             WalkItems(sequence);
         else if (node is YamlMapping mapping)
             foreach (var entry in mapping.Written)
-                Walk(entry, parent);
-        var isKey = node is YamlScalar value && value.Text.Contains("PRIVATE KEY", StringComparison.Ordinal);
-        if (parent is "kv" or "text" || isKey)
+                Walk(entry, parent, isDocument);
+        if (parent is "kv" or "text")
             AddSecretsOfDocuments(node);
     }
 
@@ -173,8 +177,11 @@ public sealed class SecretFinder
             return;
         // A finding shows only the first line of a value, so only secrets in that line need a position.
         var line = span.Source!.Line(span.Line);
-        foreach (var secret in DocumentSecret.Find(document.Text))
+        foreach (var secret in SecretSearch.Find(document.Text))
         {
+            // A match without a name can be only the first line of a private key.
+            if (secret is { Name.Length: > 0, Text.Length: >= MinSecretLength })
+                _texts.Add(secret.Text);
             var start = line.IndexOf(secret.Text, StringComparison.Ordinal);
             if (start >= 0)
                 _spans.Add(span with { Column = start + 1, Length = line.Length - start });
@@ -191,7 +198,7 @@ public sealed class SecretFinder
                 Walk(item, "");
     }
 
-    private void Walk(YamlEntry entry, string parent)
+    private void Walk(YamlEntry entry, string parent, bool isDocument = false)
     {
         // Skip references to secrets. Also skip ACL objects: they contain no secrets, even if the author has given one
         // a name such as deploy-token.
@@ -205,7 +212,7 @@ public sealed class SecretFinder
         if (HoldsOnlySecrets(parent, entry))
             AddAll(entry.Value);
         else
-            Walk(entry.Value, entry.Key.Text);
+            Walk(entry.Value, entry.Key.Text, isDocument);
     }
 
     private bool HoldsOnlySecrets(string parent, YamlEntry entry)
@@ -317,217 +324,4 @@ public sealed class SecretFinder
     /// <summary>Someone who defines a token in the wrong place lists its policies, whose names are no secret.</summary>
     private static bool IsListOfAclNames(YamlEntry entry) =>
         entry is { Key.Text: "policies" or "roles", Value: YamlSequence };
-}
-
-/// <summary>
-/// Recognizes secrets by name in places that Consul's table of keys doesn't describe, such as headers, URLs, join
-/// strings, command lines and environments. The last words decide: <c>db_password</c> is a secret, and
-/// <c>password_file</c> isn't.
-/// </summary>
-public static partial class SecretNames
-{
-    private const int MaxNameLength = 64;
-
-    /// <summary>Names that end with one of these words are secret.</summary>
-    private static readonly ImmutableHashSet<string> SecretSuffixes =
-    [
-        "password",
-        "passwd",
-        "pass",
-        "passphrase",
-        "token",
-        "apikey",
-        "authorization",
-        "cookie",
-        "secretkey",
-        "privatekey",
-        "pgpassword",
-        "sshpass",
-    ];
-
-    /// <summary>
-    /// The options with which programs take a password, by the start of the program's name. One that ends with <c>*</c>
-    /// takes it only in the same argument.
-    /// </summary>
-    private static readonly ImmutableArray<(string Program, string Options)> PasswordOptions =
-    [
-        ("redis-cli", "-a"),
-        ("valkey-cli", "-a"),
-        ("keydb-cli", "-a"),
-        ("mysql", "-p*"),
-        ("mariadb", "-p*"),
-        ("curl", "-u -U --user --proxy-user --oauth2-bearer"),
-        ("check_http", "-a -b"),
-        ("check_mysql", "-p"),
-        ("check_pgsql", "-p"),
-        ("mongo", "-p"),
-        ("cqlsh", "-p"),
-        ("rabbitmqadmin", "-p"),
-        ("sshpass", "-p"),
-        ("etcdctl", "--user"),
-        ("ldap", "-w"),
-        ("nodetool", "-pw"),
-        ("sqlcmd", "-P"),
-        ("mosquitto_", "-P"),
-        ("ipmitool", "-P"),
-        ("snmp", "-c -A -X"),
-    ];
-
-    /// <summary>
-    /// The last two words of secret names, such as <c>gossip_key</c>. <c>tls_key</c> isn't one, because it is a path.
-    /// </summary>
-    private static readonly ImmutableHashSet<string> SecretWordPairs =
-    [
-        "access secret",
-        "account key",
-        "api key",
-        "app secret",
-        "auth key",
-        "aws secret",
-        "client secret",
-        "encrypt key",
-        "encryption key",
-        "gossip key",
-        "key secret",
-        "license key",
-        "master key",
-        "mysql pwd",
-        "private key",
-        "rediscli auth",
-        "secret id",
-        "secret key",
-        "set credential",
-        "shared key",
-        "shared secret",
-        "signing key",
-        "token secret",
-    ];
-
-    /// <summary>The last word of a secret header that starts with <c>X-</c>.</summary>
-    private static readonly ImmutableHashSet<string> SecretHeaderSuffixes = ["auth", "key", "secret", "signature"];
-
-    /// <summary>
-    /// Whether a name such as <c>private_key</c>, <c>PrivateKey</c>, <c>CONSUL_HTTP_TOKEN</c>, <c>X-Api-Key</c> or
-    /// <c>--token</c> means a secret.
-    /// </summary>
-    public static bool IsName(string name)
-    {
-        if (name.Length is < 4 or > MaxNameLength)
-            return false;
-        var words = Words(name);
-        if (words is not [.., var last])
-            return false;
-        if (SecretSuffixes.Contains(last))
-            return true;
-        if (words is [.., "secret", "access", "key"])
-            return true;
-        var isCustomHeader = words is ["x", _, ..] && name.Contains('-', StringComparison.Ordinal);
-        if (isCustomHeader && SecretHeaderSuffixes.Contains(last))
-            return true;
-        return words is [.., var before, _] && SecretWordPairs.Contains(before + " " + last);
-    }
-
-    /// <summary>Whether the text is an option or variable with a secret, such as <c>-encrypt=…</c>.</summary>
-    public static bool IsOption(string text)
-    {
-        var name = text.TrimStart('-');
-        return name.Length > 0 && (name == "encrypt" || IsName(name));
-    }
-
-    /// <summary>Tells for each word of a command whether it is a secret, as after <c>--token</c>.</summary>
-    /// <param name="words">Null stands for an item that isn't text.</param>
-    public static List<bool> FindArguments(IEnumerable<string?> words)
-    {
-        var found = new List<bool>();
-        var before = "";
-        string[] options = [];
-        foreach (var word in words.Select(w => w ?? ""))
-        {
-            var isValue = before.StartsWith('-') && (options.Contains(before) || IsOption(before));
-            var isShortOptionWithValue = word.Length > 2 && word[0] == '-' && word[1] != '-' && word[2] != '$';
-            var isJoined = isShortOptionWithValue && options.Contains(word[..2] + "*");
-            found.Add((isValue && !word.StartsWith('$')) || isJoined);
-            var name = word[(word.LastIndexOf('/') + 1)..];
-            if (word is ";" or "|" or "||" or "&&")
-                options = [];
-            foreach (var (program, own) in PasswordOptions)
-                if (options is [] && name.StartsWith(program, StringComparison.Ordinal))
-                    options = own.Split(' ');
-            before = word.AsSpan().ContainsAny(' ', '=') ? "" : word;
-        }
-
-        return found;
-    }
-
-    /// <summary>
-    /// Finds <c>secret_access_key=…</c> in a join string, <c>CONSUL_HTTP_TOKEN=…</c> in an environment, <c>--token
-    /// …</c> in a command, <c>X-Auth: …</c> in a request, and passwords in URLs.
-    /// </summary>
-    public static bool ContainsSecret(string text)
-    {
-        if (text.Contains('=', StringComparison.Ordinal) && Any(Assignment(), text, IsOption))
-            return true;
-        if (text.Contains(" -", StringComparison.Ordinal) && Any(Argument(), text, IsOption))
-            return true;
-        if (text.Contains(' ', StringComparison.Ordinal) && HasPasswordOption(text))
-            return true;
-        if (text.Contains(": ", StringComparison.Ordinal) && Any(Header(), text, IsName))
-            return true;
-        return text.Contains('@', StringComparison.Ordinal) && UserInfo().IsMatch(text);
-    }
-
-    private static bool HasPasswordOption(string line)
-    {
-        var words = line.Split([' ', '\t', '\n', '"', '\'', '(', '`', '[', ','], StringSplitOptions.RemoveEmptyEntries);
-        return words.Zip(FindArguments(words)).Any(w => w.Second && !w.First.AsSpan().ContainsAny("$%{"));
-    }
-
-    private static bool Any(Regex form, string text, Func<string, bool> isSecretName)
-    {
-        foreach (Match match in form.Matches(text))
-            if (isSecretName(match.Groups[1].Value))
-                return true;
-        return false;
-    }
-
-    /// <summary>
-    /// The words of a name in lower case. <c>secretAccessKey</c>, <c>secret_access_key</c> and <c>Secret-Access-Key</c>
-    /// have the same three.
-    /// </summary>
-    private static List<string> Words(string name)
-    {
-        var words = new List<string>();
-        var start = 0;
-        for (var i = 0; i <= name.Length; i++)
-        {
-            var ends = i == name.Length || !char.IsAsciiLetterOrDigit(name[i]);
-            if (!ends && !(i > start && char.IsAsciiLetterUpper(name[i]) && char.IsAsciiLetterLower(name[i - 1])))
-                continue;
-            if (i > start)
-                words.Add(name[start..i].ToLowerInvariant());
-            start = ends ? i + 1 : i;
-        }
-
-        return words;
-    }
-
-    // Placeholders aren't secrets: %d/token of systemd, $TOKEN, ${vars.token}, {{ token }}.
-    [GeneratedRegex("""(?<![\w-])([\w-]{5,64})=["'\\]*(?!%\w?/|\$|\{\{)[^\s&"']{3,}""", RegexOptions.CultureInvariant)]
-    private static partial Regex Assignment();
-
-    [GeneratedRegex("""(?<=\s)(-[\w-]{4,64})\s+["'\\]*(?!%\w?/|\$|\{\{|-)[^\s"']{3,}""", RegexOptions.CultureInvariant)]
-    private static partial Regex Argument();
-
-    [GeneratedRegex(
-        """(?<![\w-])(authorization|proxy-authorization|cookie|set-cookie|x-[\w-]{3,60}):\s+(?!\$|\{\{)[^\s]{3,}""",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
-    )]
-    private static partial Regex Header();
-
-    // Without a scheme, only a port tells an address from a tag such as owner:ops@example.com.
-    [GeneratedRegex(
-        """://[^/\s:@]+:(?!\$)[^/\s@]+@|^[^/\s:@]+:(?!\$)[^/\s@]+@[\w.-]+:\d+(?:/|\z)""",
-        RegexOptions.CultureInvariant
-    )]
-    private static partial Regex UserInfo();
 }
