@@ -25,8 +25,9 @@ from consulgen_deploy.model.options import Options, parse_options
 from consulgen_deploy.model.secrets import derive_accessor
 from consulgen_deploy.model.state import DatacenterState, DeploymentState, HostRecord, RunRecord, SecretHistory
 from consulgen_deploy.objects import peerings
+from consulgen_deploy.objects.acl import report_foreign_tokens
 from consulgen_deploy.objects.acl_items import create_links
-from consulgen_deploy.objects.tokens import leave_out_imported_tokens, read_lost_rights
+from consulgen_deploy.objects.tokens import leave_out_imported_tokens, read_foreign_tokens, read_lost_rights
 from consulgen_deploy.policy.observations import Snapshot
 from consulgen_deploy.policy.reachability import is_other_address
 from consulgen_deploy.run.run import Run, open_secrets
@@ -122,8 +123,23 @@ class Tokens(Case):
         tokens = {"a": {"value": "theirs", "policies": ["dns", "web"]}, "b": {"value": "new", "policies": ["web"]}}
         wanted = {"tokens": tokens, "policies": {"dns": {}, "web": {}, "billing": {}}}
         scope = mock.Mock(api=api, secrets=found, state=DatacenterState())
-        left = leave_out_imported_tokens(scope, wanted, {"random", "login"}, "login")
+        foreign = read_foreign_tokens(scope, tokens, {"random", "login"}, "login")
+        self.assertEqual(foreign, {"a": "random"})
+        left = leave_out_imported_tokens(wanted, foreign)
         self.assertEqual((list(left["tokens"]), list(left["policies"])), (["b"], ["web", "billing"]))
+
+    def test_a_policy_of_the_inventory_is_written_also_for_an_imported_token(self):
+        wanted = {"tokens": {"a": {"policies": ["billing"]}}, "policies": {"billing": {"declared": True}}}
+        self.assertEqual(list(leave_out_imported_tokens(wanted, ["a"])["policies"]), ["billing"])
+
+    def test_a_token_of_others_stops_the_run_unless_the_cluster_is_imported(self):
+        scope = mock.Mock(notes=[], is_restoring=lambda _: False)
+        scope.bundle.contract.is_imported = False
+        with self.assertRaisesRegex(errors.DeployError, "web was created outside ConsulGen.*accessor ID is 1234"):
+            report_foreign_tokens(scope, {"web": "1234"})
+        scope.bundle.contract.is_imported = True
+        report_foreign_tokens(scope, {"web": "1234"})
+        self.assertRegex(scope.notes[0], "keep their permissions.*: web")
 
     def test_replacing_a_token_of_others_needs_a_confirmation_only_if_it_loses_a_right(self):
         def list_risks(*policies):

@@ -32,9 +32,11 @@ from .tokens import (
     ANONYMOUS_ID,
     ANONYMOUS_NAME,
     MANAGEMENT,
+    describe_foreign_token,
     describe_replaced_token,
     leave_out_imported_tokens,
     list_anonymous_items,
+    read_foreign_tokens,
     read_replaced_tokens,
     read_token_items,
 )
@@ -68,9 +70,10 @@ class AclObjects(ObjectKind):
             call("GET", "acl/token/self"),
         )
         wanted = scope.bundle.read_acl(scope.cluster) or {"policies": {}, "tokens": {}}
-        wanted = leave_out_imported_tokens(
-            scope, wanted, {token["AccessorID"] for token in tokens}, login["AccessorID"]
-        )
+        accessors = {token["AccessorID"] for token in tokens}
+        foreign = read_foreign_tokens(scope, wanted["tokens"], accessors, login["AccessorID"])
+        report_foreign_tokens(scope, foreign)
+        wanted = leave_out_imported_tokens(wanted, foreign)
         replaced = read_replaced_tokens(scope, wanted["tokens"], tokens)
         if replaced and not scope.is_restoring(scope.datacenter):
             raise DeployError(*(describe_replaced_token(name, accessor) for name, accessor in replaced.items()))
@@ -158,6 +161,23 @@ class AclObjects(ObjectKind):
             scope.state.owners[f"policy:{name}"] = wanted["policies"][name].get("owner", owner)
         if ANONYMOUS_NAME in wanted:
             scope.state.owners[f"token:{ANONYMOUS_NAME}"] = ""
+
+
+def report_foreign_tokens(scope: Scope, foreign: dict[str, str]) -> None:
+    """Raises DeployError, because the plan has promised their permissions. An imported cluster keeps its tokens.
+
+    foreign: the accessor IDs of the bundle's tokens that somebody else has created, by name.
+    """
+    if not foreign:
+        return
+    # A restore must finish first. The next deployment then reports the tokens.
+    if not scope.bundle.contract.is_imported and not scope.is_restoring(scope.datacenter):
+        errors = [describe_foreign_token(name, accessor) for name, accessor in foreign.items()]
+        raise DeployError(*errors[:20], "To keep tokens of an existing cluster as they are, set `imported: true`.")
+    scope.notes.append(
+        f"These tokens keep their permissions, because ConsulGen didn't create them: {list_names(list(foreign))}. To "
+        "replace them with tokens that follow the inventory, run `consulgen secrets --rotate tokens.json`."
+    )
 
 
 def read_global_objects(api: Api) -> list[tuple[str, Json]]:

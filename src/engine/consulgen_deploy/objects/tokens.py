@@ -6,7 +6,7 @@ secret, and the two values of a rotated token are two separate tokens in Consul.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from ..consul.api import Api, Json, call
@@ -147,29 +147,40 @@ def list_anonymous_items(scope: ScopeView, wanted: Json | None, listed: Sequence
     return [item]
 
 
-def leave_out_imported_tokens(scope: Scope, wanted: Json, accessors: set[str], login: str) -> Json:
-    """Returns acl.json without the imported tokens, and without the policies that only they use. Raises ApiError.
+def read_foreign_tokens(scope: Scope, wanted: Json, accessors: set[str], login: str) -> dict[str, str]:
+    """Returns the accessor ID of each token of the bundle that somebody else has created, by name. Raises ApiError.
 
-    An imported token existed before the takeover, and ConsulGen doesn't change it. Consul accepts its secret, but has
-    another accessor ID for it than `derive_accessor` returns.
+    Consul accepts the secret of such a token, but has another accessor ID for it than `derive_accessor` returns.
 
+    wanted: the tokens of acl.json, by name.
     accessors: the accessor IDs of the cluster's tokens.
     login: the accessor ID of the run's token.
     """
-    derived = {name: scope.secrets.resolve_accessor(token) for name, token in wanted["tokens"].items()}
+    derived = {name: scope.secrets.resolve_accessor(token) for name, token in wanted.items()}
     recorded = {record.identity for record in scope.state.objects.values()}
     # Asking about each missing token is only necessary if the cluster has tokens that ConsulGen didn't create.
     has_unmanaged_tokens = bool(accessors - recorded - set(derived.values()) - {ANONYMOUS_ID, login})
-    missing = {
-        name: scope.secrets.resolve(wanted["tokens"][name]) for name in derived if derived[name] not in accessors
-    }
+    missing = {name: scope.secrets.resolve(wanted[name]) for name in derived if derived[name] not in accessors}
     candidates = [name for name, value in missing.items() if has_unmanaged_tokens or value == scope.api.login.token]
     stored = scope.api.read_tokens(missing[name] for name in candidates)
-    imported = {name for name, token in zip(candidates, stored) if token and token["AccessorID"] != derived[name]}
+    found = {name: token["AccessorID"] for name, token in zip(candidates, stored) if token}
+    return {name: accessor for name, accessor in found.items() if accessor != derived[name]}
+
+
+def describe_foreign_token(name: str, accessor: str) -> str:
+    return (
+        f"The token {name} was created outside ConsulGen, which can't change its permissions. Delete it in Consul, "
+        f"and try again. The deployment then creates it with the same secret. Its accessor ID is {accessor}."
+    )
+
+
+def leave_out_imported_tokens(wanted: Json, imported: Collection[str]) -> Json:
+    """Returns acl.json without these tokens, and without the policies that ConsulGen has derived only for them."""
     tokens = {name: token for name, token in wanted["tokens"].items() if name not in imported}
     grants = [*tokens.values(), *wanted.get("roles", {}).values(), wanted.get(ANONYMOUS_NAME) or {}]
     unused = {policy for name in imported for policy in wanted["tokens"][name].get("policies", [])}
     unused -= {policy for grant in grants for policy in grant.get("policies", [])}
+    unused -= {name for name, policy in wanted["policies"].items() if policy.get("declared")}
     policies = {name: policy for name, policy in wanted["policies"].items() if name not in unused}
     return {**wanted, "tokens": tokens, "policies": policies}
 
