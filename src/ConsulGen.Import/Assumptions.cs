@@ -2,6 +2,7 @@ using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Import;
 
@@ -28,20 +29,8 @@ internal static class Assumptions
     public static MapValue KeepCertificates(MapValue config)
     {
         string[] files = ["ca_file", "ca_path", "cert_file"];
-        if (!Setting.FindAll(config).Any(s => files.Any(key => s.Name == key || IsInTls(s.Name, key))))
-            return MapValue.Empty;
-        List<(string, Value)> block = [("certificates", ScalarValue.From("external"))];
-        foreach (var file in (string[])["ca", "cert", "key"])
-            if (!Has($"defaults.{file}_file"))
-                block.Add((file, new ScalarValue(ScalarKind.Null, "null")));
-        var verifiesServers = Has("defaults.verify_outgoing") && Has("internal_rpc.verify_server_hostname");
-        var verifiesIncoming = Has("internal_rpc.verify_incoming") || Has("defaults.verify_incoming");
-        var isServer = config.Flag("server") is true;
-        if (!verifiesServers || (isServer && !verifiesIncoming))
-            block.Add(("verify", ScalarValue.From("none")));
-        return MapValue.Derived(block);
-
-        bool Has(string setting) => KeySpellings.Find("tls." + setting).Any(k => config.At(k.Path.Split('.')) != null);
+        var hasFiles = Setting.FindAll(config).Any(s => files.Any(key => s.Name == key || IsInTls(s.Name, key)));
+        return hasFiles ? Tls.KeepCertificates(config, isServer: config.Flag("server") is true) : MapValue.Empty;
 
         static bool IsInTls(string name, string key) => name.Split('.') is ["tls", _, var last] && last == key;
     }

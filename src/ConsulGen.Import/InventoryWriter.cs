@@ -10,6 +10,7 @@ internal static class InventoryWriter
     /// <param name="secrets">The inventory's block with this name.</param>
     public static MapValue Create(ImmutableArray<ImportedHost> hosts, Federation federation, MapValue secrets)
     {
+        hosts = [.. hosts.Select(WriteDefaultPolicy)];
         var agents = DerivedValues.Without(hosts, federation);
         var levels = HostPlaceholders.In(hosts, [.. hosts.Select((host, i) => Level(host, agents[i]))]);
         var top = new List<(string Key, Value Value)>(InventoryTree.Create(hosts, levels));
@@ -23,8 +24,7 @@ internal static class InventoryWriter
             top.Insert(afterConsul, ("lint", MapValue.InOrder(("ignore", ignore))));
         }
 
-        if (!hosts.Any(host => HasAcls(host.Agent)))
-            top.Insert(afterConsul, ("acl", ScalarValue.From(false)));
+        top.InsertRange(afterConsul, ListDeclined(hosts).Select(key => (key, (Value)ScalarValue.From(false))));
         if (!secrets.IsEmpty)
             top.Insert(afterConsul, ("secrets", secrets));
         if (hosts.Any(h => h.Found.Host is null))
@@ -45,6 +45,36 @@ internal static class InventoryWriter
 
         static bool MayNotVote(MapValue config) =>
             Voters.IsMarked(config) || config.At("autopilot", "redundancy_zone_tag") is not null;
+    }
+
+    /// <summary>The safeguards that the cluster runs without, and about which an inventory must decide.</summary>
+    private static IEnumerable<string> ListDeclined(ImmutableArray<ImportedHost> hosts)
+    {
+        if (!hosts.Any(host => HasAcls(host.Agent)))
+        {
+            yield return "acl";
+            yield break;
+        }
+
+        // With auto_config, a client gets both from the servers.
+        var configured = hosts.RemoveAll(host => host.Agent.Map("auto_config").Flag("enabled") is true);
+        if (configured.Any(host => host.Agent["encrypt"] is null))
+            yield return "gossip";
+        if (configured.Any(host => Assumptions.KeepCertificates(host.Agent).IsEmpty))
+            yield return "tls";
+    }
+
+    /// <summary>Writes Consul's default, <c>allow</c>, for a server that has ACLs without a default policy.</summary>
+    private static ImportedHost WriteDefaultPolicy(ImportedHost host)
+    {
+        var config = host.Agent;
+        if (!HasAcls(config) || (config.At("acl", "default_policy") ?? config["acl_default_policy"]) is not null)
+            return host;
+        var allow = ScalarValue.From("allow");
+        var policy = config["acl"] is null
+            ? MapValue.Derived(("acl_default_policy", allow))
+            : MapValue.Derived(("acl", MapValue.Derived(("default_policy", allow))));
+        return host.IsServer ? host with { Agent = Merge.Maps(config, policy) } : host;
     }
 
     private static bool HasAcls(MapValue config) =>

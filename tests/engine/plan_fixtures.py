@@ -26,6 +26,7 @@ def read_side(case: Path, mark: str) -> str:
     text = "".join(line[1:] + "\n" for line in case.read_text("utf-8").splitlines() if line[:1] in ("", " ", mark))
     if not re.search(r"(?m)^acl:|acl: \{ enabled: true", text):
         text += "acl: false\n"
+    text += "".join(f"{key}: false\n" for key in ("gossip", "tls") if not re.search(f"(?m)^{key}:", text))
     text, has_deploy = re.subn(r"(?m)^deploy: \{", "deploy: { vendor: true,", text)
     return text if has_deploy else text + "deploy: { vendor: true }\n"
 

@@ -1,6 +1,8 @@
 consulgen: 1
 consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
+gossip: true
+tls: true
 acl:  # or `acl: true`. `consulgen secrets` creates the tokens.
   policies:
     billing: { key_prefix: { billing/: write } }

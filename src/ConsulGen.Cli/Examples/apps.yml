@@ -1,6 +1,8 @@
 consulgen: 1
 consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
+gossip: true
+tls: true
 acl:
   policies:
     billing: { key_prefix: { billing/: write } }

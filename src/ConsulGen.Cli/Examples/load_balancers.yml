@@ -1,6 +1,8 @@
 consulgen: 1
 consul: { version: 2.1.1 }
-agent: { data_dir: /opt/consul, client_addr: 0.0.0.0 }
+agent: { data_dir: /opt/consul, addresses: { dns: 0.0.0.0 } }
+gossip: true
+tls: true
 acl: true
 datacenters:
   dc1:

@@ -1,5 +1,6 @@
 consulgen: 1
 consul: { version: 2.1.1 }
+gossip: true
 tls: true
 acl:
   api_tokens: { colleagues: { policies: [builtin/global-read-only] } }

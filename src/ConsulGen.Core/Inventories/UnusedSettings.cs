@@ -24,10 +24,8 @@ public static class UnusedSettings
         ("consul.*", HostKinds.Agents),
         ("consul.sandbox", HostKinds.SystemdAgents),
         ("consul.unit_dir", HostKinds.SystemdAgents | HostKinds.WithFirewall),
-        ("firewall.allow", HostKinds.WithFirewall),
         ("gossip", HostKinds.Agents),
         ("tls", HostKinds.Agents),
-        ("ui.allow", HostKinds.WithFirewall),
     ];
 
     /// <summary>Keys that <c>*</c> doesn't stand for. Load balancers read the ports and the binary too.</summary>
@@ -121,6 +119,11 @@ public static class UnusedSettings
             foreach (var (name, entry) in Find(level.Settings, path.Split('.')))
                 if (!AlwaysUsed.Contains(name) && AsksForSomething(entry))
                     yield return new(name, entry.KeySpan, users);
+        // A list of networks without a firewall is the error restriction-not-enforced. `any` is only superfluous.
+        foreach (var path in (string[])["firewall.allow.*", "ui.allow"])
+            foreach (var (name, entry) in Find(level.Settings, path.Split('.')))
+                if (entry.Value.Texts().Contains("any"))
+                    yield return new(name, entry.KeySpan, HostKinds.WithFirewall);
         if (level.Settings.Find("firewall") is { Value: MapValue { IsEmpty: true } } firewall)
             yield return new("firewall", firewall.KeySpan, HostKinds.WithFirewall);
     }

@@ -71,8 +71,8 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// <summary>Whether the preset <c>tls</c> lets clients get their certificates from the servers.</summary>
     public bool HasAutoEncryptPreset { get; init; }
 
-    /// <summary>Whether the inventory has <c>acl: false</c> for it, as opposed to no <c>acl</c> at all.</summary>
-    public bool DeclinesAcls { get; init; }
+    /// <summary>The blocks that the inventory sets to <c>false</c> for it, as opposed to leaving them out.</summary>
+    public (bool Gossip, bool Tls, bool Acl) Declined { get; init; }
 
     /// <summary>The value of <c>acl.issue_tokens</c>. Null if the inventory leaves it to the host's kind.</summary>
     public bool? IssuesTokens { get; init; }

@@ -90,6 +90,9 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>The settings of <c>firewall</c>, or null without a firewall.</summary>
     public Firewall? Firewall { get; init; }
 
+    /// <summary>The inventory's <c>firewall.allow</c> if the host has no <c>firewall.tool</c>, by port.</summary>
+    public MapValue UnenforcedAllow { get; init; } = MapValue.Empty;
+
     /// <summary>
     /// Returns the inventory's variables for this host. A function, because only <c>inspect</c> needs them.
     /// </summary>

@@ -62,6 +62,9 @@ public sealed record Site(MapValue Source, SourceSpan Span)
     public bool RestrictsAddresses =>
         !Allowed.IsEmpty && !Allowed.Any(network => network.EndsWith("/0", StringComparison.Ordinal));
 
+    /// <summary>Whether <c>allow</c> has only loopback addresses, as behind a proxy on the same host.</summary>
+    public bool IsOnlyForItsHost => !Allowed.IsEmpty && Allowed.All(from => Address.IsLoopback(from.Split('/')[0]));
+
     /// <summary>The team's files that nginx reads for it, each with its key.</summary>
     public IEnumerable<(string Key, string Path)> TeamFiles =>
         from entry in Source.Entries

@@ -110,7 +110,7 @@ public sealed class FixTests : IDisposable
             + "} } }\n";
         var path = _scratch.Write("x.yml", Text(before));
         Tool.Run("lint", path, "--fix");
-        Assert.Equal(Text(after), File.ReadAllText(path));
+        Assert.Equal(TrustedNetwork.Declare(Text(after)), File.ReadAllText(path));
     }
 
     [Fact]
@@ -267,7 +267,9 @@ public sealed class FixTests : IDisposable
     }
 
     private static string Inventory(string text) =>
-        $"consul: {{ version: 2.1.0 }}\nsecrets: {{ t: {{ env: T }} }}\n{text.TrimEnd('\n')}\n{Hosts}";
+        TrustedNetwork.Declare(
+            $"consul: {{ version: 2.1.0 }}\nsecrets: {{ t: {{ env: T }} }}\n{text.TrimEnd('\n')}\n{Hosts}"
+        );
 
     private static string Rules(string report) =>
         string.Join(

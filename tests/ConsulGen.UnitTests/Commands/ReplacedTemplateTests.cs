@@ -8,7 +8,7 @@ public sealed class ReplacedTemplateTests : IDisposable
         consul: { version: 1.21.4 }
         agent: { client_addr: 0.0.0.0, limits: { http_max_conns_per_client: 1000 } }
         firewall: nftables
-        prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
+        prometheus: { scrape_agents: true, alerts: true, alertmanagers: [], address: 10.0.9.1 }
         datacenters:
           dc1:
             servers:

@@ -75,7 +75,7 @@ public sealed class TextInputTests : IDisposable
     [InlineData("“" + Token + "”", "U+201C")]
     public void a_secret_with_stray_characters_is_cleaned_or_refused(string text, string? refusal)
     {
-        _scratch.WriteExactly("inventory.yml", Inventory.Replace("acl: false", "acl: true"));
+        _scratch.WriteExactly("inventory.yml", Inventory.Replace("acl: false", "gossip: false\ntls: false\nacl: true"));
         _scratch.WriteExactly("old/management.token", text);
 
         var output = Consulgen(refusal is null ? 0 : 1, "secrets inventory.yml -o keys --from old --new-cluster");

@@ -16,7 +16,7 @@ public sealed class HostVariablesTests
     {
         var yaml = $$"""
             consul: { version: 2.1.1 }
-            acl: true
+            acl: false
             deploy: { ansible_inventory: hosts.ini }
             hosts_from: { file: hosts.json }
             vars: { env: default }

@@ -88,7 +88,7 @@ public sealed class SiteTests
     [Theory]
     [InlineData("acl: true", Named)]
     [InlineData("", "site: { server_name: a, allow: 10.9.0.0/16 }")]
-    [InlineData("", "site: { server_name: a, auth_basic_user_file: /etc/nginx/users }")]
+    [InlineData("", $"site: {{ server_name: a, auth_basic_user_file: /etc/nginx/users, {Tls} }}")]
     [InlineData("acl: true\nfirewall: nftables\nui: true", $"site: {{ listen: 443 ssl default_server, {Tls} }}")]
     public void one_protection_is_enough(string top, string servers) => Assert.Empty(Lint(top, servers));
 

@@ -4,6 +4,7 @@ namespace ConsulGen.Tests.Security;
 public sealed class ExposureTests
 {
     private const string Secure = "gossip: true\ntls: true\nacl: true\n";
+    private const string Plain = "gossip: false\ntls: false\n";
     private const string OpenApi = "agent: { client_addr: 0.0.0.0 }\n";
     private const string Site =
         "server_name: c.example.org, ssl_certificate: /etc/c.pem, ssl_certificate_key: /etc/c.key";
@@ -15,6 +16,19 @@ public sealed class ExposureTests
     [InlineData("tls: true\nagent: { client_addr: '{{ GetPrivateIP }}' }", "", "acl-undecided")]
     [InlineData("firewall: nftables", "networks: [10.0.0.0/16]", "acl-undecided")]
     [InlineData("agent: { acl: { default_policy: deny } }", "", "acl-undecided")]
+    [InlineData("tls: true", "", "acl-undecided")]
+    [InlineData("acl: true", "", "acl-undecided")]
+    [InlineData("acl: true\ntls: true", "", "acl-undecided")]
+    [InlineData("acl: true\ngossip: true", "", "acl-undecided")]
+    [InlineData("acl: true\nfirewall: nftables", "", "acl-undecided")]
+    [InlineData("gossip: true\ntls: { clients: auto_encrypt }", "", "acl-undecided")]
+    [InlineData($"{Plain}agent: {{ acl: {{ enabled: true }} }}", "", "acl-undecided")]
+    [InlineData($"{Plain}agent: {{ acl: {{ enabled: true, default_policy: allow }} }}", "", null)]
+    [InlineData($"{Plain}acl: {{ default_policy: allow }}", "", null)]
+    [InlineData($"{Plain}acl: true\nui: true", "", null)]
+    [InlineData("acl: true\ngossip: { verify: none }\ntls: { verify: outgoing }", "", null)]
+    [InlineData("acl: true\ntls: false\nagent: { encrypt: { secret: gossip_key } }", "", null)]
+    [InlineData("gossip: true\ntls: { clients: auto_encrypt }\nacl: true", "", null)]
     [InlineData("acl: false", "", null)]
     [InlineData("acl: { enabled: false }", "", null)]
     [InlineData($"acl: false\n{OpenApi}", "", null)]
@@ -25,7 +39,7 @@ public sealed class ExposureTests
     [InlineData("acl: false\nagent: { disable_remote_exec: false }", "", "remote-exec-without-token")]
     [InlineData(
         "acl: { anonymous: { policies: [web] }, policies: { web: { service: { web: write } } } }\n"
-            + "agent: { client_addr: 0.0.0.0, enable_script_checks: true }",
+            + $"{Plain}agent: {{ client_addr: 0.0.0.0, enable_script_checks: true }}",
         "",
         "remote-script-checks"
     )]
@@ -36,6 +50,15 @@ public sealed class ExposureTests
     [InlineData($"{Secure}agent: {{ client_addr: 127.0.0.1 169.254.1.1 }}", "", null)]
     [InlineData($"{Secure}ui: true", "consul: { version: 1.16.7 }", "default-token-exposed")]
     [InlineData(Secure, "consul: { version: 1.16.7 }", null)]
+    [InlineData($"{Secure}ui: {{ allow: [10.9.0.0/16] }}", "", "restriction-not-enforced")]
+    [InlineData($"{Secure}ui: {{ allow: [any] }}", "", null)]
+    [InlineData($"{Secure}firewall: {{ allow: {{ dns: [10.9.0.0/16] }} }}", "", "restriction-not-enforced")]
+    [InlineData($"{Secure}firewall: {{ allow: {{ dns: [10.9.0.0/16] }} }}", "firewall: nftables", null)]
+    [InlineData($"{Secure}firewall: nftables\nui: {{ allow: [127.0.0.1] }}", "", null)]
+    [InlineData($"{Secure}prometheus: {{ alerts: true, alertmanagers: [] }}", "", "alerts-never-fire")]
+    [InlineData("gossip: true\nacl: true\ntls: { cert: /etc/a.pem, key: /etc/a.key }", "", "certificates-undecided")]
+    [InlineData("gossip: true\nacl: true\ntls: { cert: /etc/a.pem, certificates: generated }", "", null)]
+    [InlineData("gossip: true\nacl: true\ntls: { ca: /etc/consul.d/tls/ca.pem }", "", null)]
     public void an_open_port_needs_a_decision(string top, string datacenter, string? error) =>
         Assert.Equal(error is null ? [] : [error], ListErrors(Write(top, datacenter)));
 
@@ -53,7 +76,11 @@ public sealed class ExposureTests
     [InlineData("listen: 443", "listeners: { servers: [https] }", false)]
     public void a_listener_does_not_get_around_a_site(string site, string balancer, bool isRefused)
     {
-        var inventory = Write($"{Secure}ui: true", WriteBalancer($"site: {{ {Site}, {site} }}, {balancer}"));
+        var inventory = Write(
+            $"{Secure}ui: true",
+            WriteBalancer($"site: {{ {Site}, {site} }}, {balancer}"),
+            servers: "firewall: nftables,"
+        );
         Assert.Equal(isRefused ? ["restriction-bypassed"] : [], ListErrors(inventory));
     }
 
@@ -64,6 +91,49 @@ public sealed class ExposureTests
     {
         var inventory = Write($"{Secure}firewall: nftables\nui: {{ allow: [10.9.0.0/16] }}", WriteBalancer(balancer));
         Assert.Equal(["restriction-bypassed"], ListErrors(inventory));
+    }
+
+    [Theory]
+    [InlineData("prometheus: true", "", "restriction-bypassed")]
+    [InlineData("ui: true", "", "restriction-bypassed")]
+    [InlineData("prometheus: { scrape_agents: true, address: 10.0.9.1 }", "firewall: nftables,", null)]
+    [InlineData("ui: true", "agent: { addresses: { https: 0.0.0.0 } },", null)]
+    public void a_port_that_a_default_opens_does_not_get_around_a_site(string top, string servers, string? error)
+    {
+        var inventory = Write(Secure + top, servers: $"{servers} site: {{ {Site}, allow: [10.9.0.0/16] }},");
+        Assert.Equal(error is null ? [] : [error], ListErrors(inventory));
+    }
+
+    [Theory]
+    [InlineData("", "api-unencrypted")]
+    [InlineData("allow: [127.0.0.1],", null)]
+    [InlineData("ssl_certificate: /etc/c.pem, ssl_certificate_key: /etc/c.key,", null)]
+    public void a_password_needs_tls(string keys, string? error)
+    {
+        var site = $"site: {{ {keys} server_name: c.example.org, auth_basic_user_file: /etc/users }},";
+        Assert.Equal(error is null ? [] : [error], ListErrors(Write("acl: false", servers: site)));
+    }
+
+    [Theory]
+    [InlineData("verify_incoming: true, verify_outgoing: true, cert_file: /etc/h.pem, key_file: /etc/h.key")]
+    [InlineData("verify_outgoing: true, cert_file: /etc/h.pem, key_file: /etc/h.key")]
+    public void keeping_your_certificates_changes_no_setting(string keys)
+    {
+        var top = $"gossip: true\nacl: true\nagent: {{ tls: {{ defaults: {{ ca_path: /etc/cas, {keys} }} }} }}\n";
+        var before = Inputs.CompileExactly(Write(top));
+        var help = before.Findings.Single(f => f.Rule == "certificates-undecided").Help!;
+        var after = Inputs.CompileExactly(Write(top + help.Split('`')[1]));
+
+        Assert.DoesNotContain(after.Findings, finding => finding.Severity == Severity.Error);
+        Assert.True(ValueComparison.AreEqual(before.Topology!.Agents[0].Config, after.Topology!.Agents[0].Config));
+    }
+
+    [Fact]
+    public void one_error_lists_all_missing_lines()
+    {
+        var findings = Inputs.CompileExactly(Write("agent: { acl: { enabled: true } }")).Findings;
+        var help = Assert.Single(findings, finding => finding.Severity == Severity.Error).Help;
+        Assert.Matches("`agent.acl.default_policy`.*`gossip: true` and `tls: true`.*`gossip: false` and `tls: f", help);
     }
 
     [Fact]
@@ -87,12 +157,13 @@ public sealed class ExposureTests
     [Theory]
     [InlineData("", "acl: false")]
     [InlineData("deploy: { vendor: true }", "acl: false")]
+    [InlineData("acl: true", Plain)]
+    [InlineData("acl: true\ndeploy: { vendor: true }", Plain)]
     public void the_missing_line_is_no_change(string old, string next)
     {
         using var scratch = new ScratchDirectory();
-        var kept = old.StartsWith("deploy", StringComparison.Ordinal) ? old + "\n" : "";
         var before = scratch.WriteExactly("old/prod.yml", Write(old));
-        var after = scratch.WriteExactly("prod.yml", Write(kept + next));
+        var after = scratch.WriteExactly("prod.yml", Write($"{old}\n{next}"));
 
         Assert.Equal(1, Tool.Run("lint", before).ExitCode);
         var plan = Tool.Run("plan", before, after, "--detailed-exitcode");
@@ -124,14 +195,14 @@ public sealed class ExposureTests
     private static string WriteBalancer(string keys) =>
         $"load_balancers: {{ {keys}, hosts: {{ lb1: {{ address: 10.0.0.11 }} }} }}";
 
-    private static string Write(string top, string datacenter = "") =>
+    private static string Write(string top, string datacenter = "", string servers = "") =>
         $$"""
         consul: { version: {{ConsulVersion.Recommended}} }
         {{top}}
         datacenters:
           dc1:
             {{datacenter}}
-            servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+            servers: { {{servers}} hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
         """;
 
     private static IEnumerable<string> ListErrors(string inventory) =>

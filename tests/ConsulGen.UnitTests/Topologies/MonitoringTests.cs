@@ -147,6 +147,7 @@ public sealed class MonitoringTests
             backup: { every: 1h }
             services: { node: { port: 9100, tags: [metrics] } }
             prometheus:
+              scrape_agents: true
               alerts: true
               alertmanagers: []
               jobs: { node: { tags: [metrics], relabel_configs: [{ action: {{action}} }] } }

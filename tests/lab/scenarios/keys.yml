@@ -2,6 +2,8 @@ consulgen: 1
 name: prod
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, disable_update_check: true, primary_datacenter: dc1 }
+gossip: false
+tls: false
 acl: true
 kv:
   app/database: db.service.consul

@@ -3,6 +3,7 @@ name: prod
 consul: { version: 1.21.4 }
 agent: { disable_update_check: true }
 gossip: true
+tls: false
 acl: true
 lint: { ignore: { single-server: a test cluster } }
 datacenters:

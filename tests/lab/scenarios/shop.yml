@@ -3,6 +3,7 @@ name: prod
 consul: { version: 1.21.4 }
 agent: { disable_update_check: true, limits: { http_max_conns_per_client: 1000 } }
 gossip: true
+tls: false
 acl: true
 ui: true
 lint: { ignore: { restriction-bypassed: the scenario calls both, single-server: a test cluster } }

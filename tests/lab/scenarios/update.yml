@@ -4,6 +4,7 @@ name: prod
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, disable_update_check: true }
 gossip: true
+tls: false
 acl: true
 firewall: { tool: nftables }
 kv: { app/color: blue }

@@ -106,7 +106,7 @@ public sealed partial class InventorySource
         var deploy = root["deploy"] as YamlMapping;
         if (deploy?.Entries.Where(e => e.Key.Text is "api" or "allow_http" or "hosts").ToList() is [_, ..] settings)
             lines.Add($"deploy: {Format(deploy.With(settings))}");
-        var kept = root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text) && !DeclinesAcls(e)));
+        var kept = root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text) && !ConfirmsDefault(e)));
         AddLines(new YamlOverride(new FindingBag()).Flatten(kept), "", lines);
         var source = new JsonObject
         {
@@ -120,9 +120,10 @@ public sealed partial class InventorySource
             new(name, JsonLines.List(file.Text.Split('\n')));
     }
 
-    /// <summary>At the top, <c>acl: false</c> only confirms the default, so adding it needs no deployment.</summary>
-    private static bool DeclinesAcls(YamlEntry entry) =>
-        entry is { Key.Text: "acl", Value: YamlScalar value } && CoreSchema.Resolve(value).Text == "false";
+    /// <summary>At the top, a line such as <c>acl: false</c> changes nothing, so it needs no deployment.</summary>
+    private static bool ConfirmsDefault(YamlEntry entry) =>
+        entry is { Key.Text: "gossip" or "tls" or "acl", Value: YamlScalar value }
+        && CoreSchema.Resolve(value).Text == "false";
 
     /// <summary>A mapping without mappings has one line, so that a new host is one new line.</summary>
     private void AddLines(YamlMapping map, string indent, List<string> lines)

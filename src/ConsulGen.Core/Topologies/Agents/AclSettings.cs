@@ -22,6 +22,10 @@ public readonly struct AclSettings(Agent agent)
     /// </summary>
     public Value? DefaultPolicy => _acl["default_policy"] ?? agent.Config["acl_default_policy"];
 
+    /// <summary>The key of <see cref="DefaultPolicy"/>, in the spelling of the agent's version.</summary>
+    public string DefaultPolicyKey =>
+        agent.Version.Has(Feature.AclStanza) ? "acl.default_policy" : "acl_default_policy";
+
     /// <summary>Whether the agent has a token for its own requests.</summary>
     public bool HasToken => HasDefaultToken || TokenFor("agent") is not null;
 

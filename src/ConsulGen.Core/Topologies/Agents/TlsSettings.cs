@@ -148,7 +148,7 @@ public readonly struct TlsSettings(Agent agent)
     }
 
     /// <summary>
-    /// The first certificate, key or CA that the author names with Consul's own keys, and at whose path ConsulGen would
+    /// The first certificate, key or CA whose path the author has chosen, and at which ConsulGen would
     /// install its own. Null if there is none, or if <c>tls.certificates</c> says whose files they are.
     /// </summary>
     public TlsSetting? FindUndecidedFile()
@@ -158,7 +158,7 @@ public readonly struct TlsSettings(Agent agent)
         foreach (var side in Interfaces)
             foreach (var key in (string[])["cert_file", "key_file", "ca_file", "ca_path"])
                 if (Find(side, key) is { Value: ScalarValue { Text: ['/', ..] } path } setting)
-                    if (path.Origin.Level?.StartsWith("tls of ", StringComparison.Ordinal) is not true)
+                    if (agent.Security.Tls is null || !Tls.IsDefaultPath(path.Text, agent.Install.ConfigDir))
                         return setting;
         return null;
     }

@@ -17,8 +17,9 @@ public enum Audience
     Anyone,
 }
 
-/// <summary>A way from other machines to the HTTP API or the RPC port of an agent.</summary>
-/// <param name="Port">The agent's port: <c>http</c>, <c>https</c> or <c>server</c>.</param>
+/// <summary>A way from other machines to the HTTP API, the RPC port or a gossip port of an agent.</summary>
+/// <param name="Port">The agent's port: <c>http</c>, <c>https</c>, <c>server</c>, <c>serf_lan</c> or
+/// <c>serf_wan</c>.</param>
 /// <param name="Access">What a caller can do without a token.</param>
 /// <param name="Span">The setting that opens it. None if it is open by default.</param>
 public sealed record AccessPath(Agent Agent, string Port, Audience Audience, AnonymousAccess Access, SourceSpan Span)
@@ -32,16 +33,22 @@ public sealed record AccessPath(Agent Agent, string Port, Audience Audience, Ano
     /// <summary>The site that forwards the requests. Null for other paths.</summary>
     public Site? Site { get; init; }
 
-    public bool IsApi => Port != "server";
+    public bool IsApi => Port is "http" or "https";
+
+    public bool IsGossip => Port is "serf_lan" or "serf_wan";
 
     /// <summary>Whether callers connect to the agent's own port.</summary>
     public bool IsDirect => Listener is null && Site is null;
 
-    /// <summary>Whether a caller needs a password or a client certificate.</summary>
+    /// <summary>Whether a caller needs a password, a client certificate or the gossip key.</summary>
     public bool NeedsCredentials =>
-        Site is { } site
-            ? site.PasswordFile is not null
-            : Port != "http" && Agent.Tls.VerifyIncoming(IsApi ? TlsSettings.Https : TlsSettings.Rpc) is not null;
+        this switch
+        {
+            { Site: { } site } => site.PasswordFile is not null,
+            { IsGossip: true } => GossipPhase.FromAgent(Agent).VerifiesIncoming,
+            { Port: "http" } => false,
+            _ => Agent.Tls.VerifyIncoming(IsApi ? TlsSettings.Https : TlsSettings.Rpc) is not null,
+        };
 
     /// <summary>Whether it lets in callers that the inventory doesn't name, and that prove nothing.</summary>
     public bool AdmitsStrangers => Audience >= Audience.Networks && !NeedsCredentials;

@@ -3,10 +3,10 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
 
-/// <summary>Finds each way from the network to the APIs and RPC ports of a datacenter.</summary>
+/// <summary>Finds each way from the network to the ports for the API, RPC and gossip of a datacenter.</summary>
 internal sealed class AccessPathFinder(Datacenter datacenter, Connections connections)
 {
-    private static readonly string[] Ports = ["server", "http", "https"];
+    private static readonly string[] Ports = ["server", "http", "https", "serf_lan", "serf_wan"];
 
     /// <summary>The agents' own ports come first, then the listeners of load balancers, and then the sites.</summary>
     public ImmutableArray<AccessPath> Find() =>
@@ -48,8 +48,13 @@ internal sealed class AccessPathFinder(Datacenter datacenter, Connections connec
 
     private AccessPath Create(Agent agent, string port, Audience audience, SourceSpan span)
     {
-        var access = AnonymousAccess.FromAgent(agent, datacenter);
-        return new(agent, port, audience, port == "server" ? access with { ControlsAgent = false } : access, span);
+        var access = port switch
+        {
+            "http" or "https" => AnonymousAccess.FromAgent(agent, datacenter),
+            "server" => AnonymousAccess.FromAgent(agent, datacenter) with { ControlsAgent = false },
+            _ => default,
+        };
+        return new(agent, port, audience, access, span);
     }
 
     /// <returns>Null if the host's firewall lets nobody connect.</returns>
@@ -60,7 +65,7 @@ internal sealed class AccessPathFinder(Datacenter datacenter, Connections connec
         var callers = connections.OpenPortsOf(host).FirstOrDefault(open => open.Name == port)?.From ?? [];
         if (callers.Any(group => group.IncludesInternet))
             return Audience.Anyone;
-        if (port == "server" && !datacenter.Networks.IsEmpty)
+        if (Connections.ToServers.Contains(port) && !datacenter.Networks.IsEmpty)
             return Audience.Networks;
         if (callers.Any(group => group.IsFromAllowList))
             return Audience.Listed;

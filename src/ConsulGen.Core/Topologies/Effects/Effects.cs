@@ -15,6 +15,7 @@ public sealed class Effects
     private readonly Lazy<Rights> _rights;
     private readonly Lazy<ImmutableArray<Lookup>> _lookups;
     private readonly Lazy<Dictionary<string, ImmutableArray<AccessPath>>> _paths;
+    private readonly Lazy<ImmutableArray<Exposure>> _exposures;
     private readonly ConcurrentDictionary<string, Intentions> _intentions = [];
 
     internal Effects(Topology topology)
@@ -24,6 +25,9 @@ public sealed class Effects
         _rights = new(() => new Rights(topology));
         _lookups = new(() => LookupFinder.Find(topology));
         _paths = new(() => topology.Datacenters.ToDictionary(d => d.Name, d => new AccessPathFinder(d, Reach).Find()));
+        _exposures = new(() =>
+            [.. topology.Datacenters.SelectMany(d => AccessPathsIn(d).SelectMany(new ExposureFinder(d).Find))]
+        );
     }
 
     /// <summary>The instances of all services.</summary>
@@ -42,11 +46,14 @@ public sealed class Effects
     /// <summary>Which callers the firewalls let through to which listeners.</summary>
     public Connections Reach => Connections.ForTopology(_topology);
 
-    /// <summary>Who reaches each API and RPC port from another machine, by which path, and with which rights.</summary>
+    /// <summary>Who reaches the API, RPC and gossip from another machine, and by which path.</summary>
     public IEnumerable<AccessPath> AccessPaths => _topology.Datacenters.SelectMany(d => AccessPathsIn(d));
 
     /// <summary>The <see cref="AccessPaths"/> to the agents of one datacenter.</summary>
     public ImmutableArray<AccessPath> AccessPathsIn(Datacenter datacenter) => _paths.Value[datacenter.Name];
+
+    /// <summary>What a stranger can do on the <see cref="AccessPaths"/>.</summary>
+    public ImmutableArray<Exposure> Exposures => _exposures.Value;
 
     /// <summary>The protocol with which proxies speak to a service. Null for the default, <c>tcp</c>.</summary>
     /// <remarks>Consul's documentation "Service defaults configuration entry".</remarks>

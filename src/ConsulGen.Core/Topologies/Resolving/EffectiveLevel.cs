@@ -31,6 +31,10 @@ internal sealed class EffectiveLevel(MapValue settings)
 
     public MapValue Firewall { get; } = settings.Map("firewall");
 
+    /// <inheritdoc cref="Host.UnenforcedAllow"/>
+    public MapValue UnenforcedAllow =>
+        Firewall.Text(LevelKey.FirewallTool) is null ? Firewall.Map("allow") : MapValue.Empty;
+
     public MapValue Backup { get; } = settings.Map("backup");
 
     /// <summary>Custom files by name.</summary>
@@ -46,6 +50,10 @@ internal sealed class EffectiveLevel(MapValue settings)
             settings["acl"] as MapValue,
             settings["ui"] as MapValue
         );
+
+    /// <inheritdoc cref="Topologies.Agent.Declined"/>
+    public (bool Gossip, bool Tls, bool Acl) Declined { get; } =
+        (settings["gossip"] is ScalarValue, settings["tls"] is ScalarValue, settings["acl"] is ScalarValue);
 
     /// <summary>The <c>site</c>, which turns on an agent's UI. Null without one, and with <c>ui: false</c>.</summary>
     public MapValue? SiteWithUi { get; } = settings["ui"] is ScalarValue ? null : settings[Site.Key] as MapValue;

@@ -319,11 +319,12 @@ internal sealed class HostResolver
             Services = draft.Services,
             Apps = _apps.Read(draft.Level.Apps, draft.Placeholders),
             Security = draft.Security,
-            DeclinesAcls = draft.Level.Settings["acl"] is ScalarValue,
+            Declined = draft.Level.Declined,
             IsManaged = draft.Level.IsManaged,
             LeftOutFiles = LeftOutFiles,
             Pool = draft.Pool,
             Firewall = Firewall(draft),
+            UnenforcedAllow = draft.Placeholders.Expand(draft.Level.UnenforcedAllow),
             Site = Site(draft),
             // Without variables, avoid a function that would keep each host's placeholders in memory.
             Vars = draft.Level.Vars.IsEmpty ? () => MapValue.Empty : draft.Placeholders.Vars,

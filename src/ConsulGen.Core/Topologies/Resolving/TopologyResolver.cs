@@ -290,6 +290,7 @@ public sealed class TopologyResolver
             IsManaged = draft.Level.IsManaged,
             LeftOutFiles = resolver.LeftOutFiles,
             Firewall = resolver.Firewall(draft),
+            UnenforcedAllow = draft.Placeholders.Expand(draft.Level.UnenforcedAllow),
             Site = resolver.Site(draft),
             Vars = draft.Placeholders.Vars,
             CustomFiles = resolver.CustomFiles(draft),

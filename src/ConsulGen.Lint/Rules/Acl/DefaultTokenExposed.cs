@@ -8,11 +8,9 @@ internal sealed class DefaultTokenExposed : LintRule
     public override void Check(Topology topology, Report report)
     {
         var exposed =
-            from path in topology.Effects.AccessPaths
-            where path is { IsApi: true, Agent.IsManaged: true, Agent.Acl.HasDerivedDefaultToken: true }
-            // Without `default_policy: deny`, the token adds no right.
-            where path is { Audience: > Audience.Members, NeedsCredentials: false, Access.ChangesData: false }
-            where !ContainerBridge.IsOnlyForContainers(path)
+            from exposure in topology.Effects.Exposures
+            where exposure.Missing == Safeguard.NoDefaultToken
+            let path = exposure.Path
             group path by path.Span.SpanOr(path.Agent);
         foreach (var paths in exposed)
             report(

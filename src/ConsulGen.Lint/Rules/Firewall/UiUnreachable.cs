@@ -7,17 +7,16 @@ internal sealed class UiUnreachable : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-            foreach (var agent in datacenter.Agents)
-                if (agent is { Security.Ui: { } ui, Site: null } && FindObstacle(agent, datacenter) is { } obstacle)
-                    report(
-                        ui.Span,
-                        $"Browsers on other machines can't open the web UI, because {obstacle.Reason}.",
-                        obstacle.Help
-                    );
+        foreach (var agent in topology.Agents)
+            if (agent is { Security.Ui: { } ui, Site: null } && FindObstacle(agent) is { } obstacle)
+                report(
+                    ui.Span,
+                    $"Browsers on other machines can't open the web UI, because {obstacle.Reason}.",
+                    obstacle.Help
+                );
     }
 
-    private static (string Reason, string Help)? FindObstacle(Agent agent, Datacenter datacenter)
+    private static (string Reason, string Help)? FindObstacle(Agent agent)
     {
         var port = WebUi.PortOf(agent);
         if (agent.Ports[port].IsOff)
@@ -33,11 +32,6 @@ internal sealed class UiUnreachable : LintRule
                 $"`{setting.Key}` requires a client certificate",
                 "Require certificates only for RPC, or install one in each browser."
             );
-        var isBalanced = datacenter.LoadBalancers.Any(b =>
-            b.Routes.Any(l => l.Name.Name == port && l.Role == agent.Role)
-        );
-        if (agent.Firewall is { } firewall && !isBalanced && firewall.Allowed.All(a => a.Port != port))
-            return ("the firewall blocks them", "Name their networks, such as `ui: { allow: [10.9.0.0/16] }`.");
         return null;
     }
 }

@@ -2,7 +2,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <remarks>ConsulGen doesn't close the listener by itself, because applications use it.</remarks>
+/// <remarks>ConsulGen doesn't close a port by itself, because applications or Prometheus use it.</remarks>
 internal sealed class RestrictionBypassed : LintRule
 {
     public override void Check(Topology topology, Report report)
@@ -12,8 +12,10 @@ internal sealed class RestrictionBypassed : LintRule
         {
             var paths = topology.Effects.AccessPathsIn(datacenter);
             var sites = paths.Where(path => path.Site is not null).ToLookup(p => p.Agent.BundlePath, p => p.Site!);
-            foreach (var path in paths.Where(path => path is { IsApi: true, IsDirect: false, AdmitsStrangers: true }))
-                if (path.Site is null)
+            foreach (var path in paths.Where(path => path is { IsApi: true, AdmitsStrangers: true }))
+                if (path.IsDirect)
+                    CheckOwnPort(path, sites[path.Agent.BundlePath], topology, report);
+                else if (path.Site is null)
                     CheckListener(path, sites[path.Agent.BundlePath], report);
                 else if (path.Site.Allowed.IsEmpty && HasUiAllow(path.Agent))
                     report(
@@ -23,6 +25,31 @@ internal sealed class RestrictionBypassed : LintRule
                         "Give `site.allow` the same networks. To open the site to everyone, set it to `[0.0.0.0/0]`."
                     );
         }
+    }
+
+    /// <summary>Reports a port that ConsulGen has opened. An address that the author has written is a decision.</summary>
+    /// <param name="sites">Those that forward to the same agent.</param>
+    private static void CheckOwnPort(AccessPath path, IEnumerable<Site> sites, Topology topology, Report report)
+    {
+        var agent = path.Agent;
+        var isForUi = path.Span == agent.Security.Ui?.Span;
+        var isDerived = path.Span.Exists && (isForUi || path.Span == topology.Monitoring?.Source.Span);
+        var restriction = sites.Select(NameRestriction).FirstOrDefault(name => name is not null);
+        // With a firewall, only an `allow` for everyone opens the port. restriction-not-enforced reports `ui.allow`.
+        if (!isDerived || restriction is null || agent.Firewall is not null || agent.Security.Ui?["allow"] is not null)
+            return;
+        var fix = (isForUi, agent.Site) switch
+        {
+            (true, null) => "Add `firewall: nftables`, which lets only the load balancers in.",
+            (true, _) => "Remove `ui`, because the site turns the UI on by itself.",
+            _ => "Add `firewall: nftables`, and set `prometheus.address` to the address of the Prometheus server.",
+        };
+        report(
+            path.Span,
+            $"`{(isForUi ? "ui" : "prometheus")}` opens {path.Describe()} to every network, so anyone can get around "
+                + $"`{restriction}`.",
+            $"{fix} To leave the port open on purpose, set `agent.addresses.{path.Port}: 0.0.0.0`."
+        );
     }
 
     /// <param name="sites">Those that forward to the same agent.</param>

@@ -9,17 +9,8 @@ internal sealed class AlertWithoutMetric : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        if (topology.Monitoring is not { Alerts: true } monitoring)
+        if (topology.Monitoring is not { Alerts: true, ScrapesAgents: true } monitoring)
             return;
-        if (!monitoring.ScrapesAgents)
-        {
-            report(
-                monitoring.AlertsSpan,
-                "No alert about Consul itself ever fires, because Prometheus doesn't scrape the agents.",
-                "Set `prometheus.scrape_agents: true`, or remove `alerts`."
-            );
-            return;
-        }
 
         // The default of Prometheus's --query.lookback-delta is 5 minutes.
         if (GoDuration.Seconds(monitoring.ScrapeInterval) is >= 300)
@@ -49,13 +40,6 @@ internal sealed class AlertWithoutMetric : LintRule
                     $"Use a Consul release before {Feature.RaftMetricsMissing.Since}, or test whether "
                         + $"{Feature.RaftMetricsMissing.Until} has the metrics again. If you don't need these alerts, "
                         + $"add `alert-without-metric: \"your reason\"` to `lint.ignore`."
-                );
-            if (server.Metrics.OtherPrefix is { } prefix)
-                report(
-                    server.SpanOf(prefix),
-                    $"Alerts don't work, because they need metrics that begin with `consul`, but `metrics_prefix` is "
-                        + $"`{prefix.Text.Truncate()}`.",
-                    "Remove `metrics_prefix`."
                 );
         }
 

@@ -11,7 +11,9 @@ internal sealed class BackupStaysInPool : LintRule
                 report(
                     backup.Span.SpanOr(pool),
                     $"The backups of {pool.Datacenter} stay on its servers, and are lost when you replace them.",
-                    "Copy each one away, such as with `backup: { after: [rclone, copy, \"${file}\", \"s3:consul\"] }`."
+                    "Copy each one away, such as with `backup: { after: [rclone, copy, \"${file}\", \"s3:consul\"] }`. "
+                        + "If `backup.dir` is on a network file system, add `backup-stays-in-pool: \"your reason\"` to "
+                        + "`lint.ignore`."
                 );
     }
 }

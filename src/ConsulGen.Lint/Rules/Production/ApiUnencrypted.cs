@@ -3,18 +3,16 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <remarks>With <c>tls</c> and ACLs, it is on in each profile, because the author expects safe tokens.</remarks>
+/// <remarks>It is on in each profile where the author expects that tokens or passwords are safe.</remarks>
 internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
 {
     private const string Accept = " To accept the risk, add `api-unencrypted: \"your reason\"` to `lint.ignore`.";
 
     public override void Check(Topology topology, Report report)
     {
-        var secured = topology.Effects.AccessPaths.Where(path => path.Agent is { Security.Tls: { }, Acl.IsOn: true });
-        var leaking = secured
-            .Where(path => path.Site is { } site ? !site.HasTls : path is { Port: "http", IsDirect: true })
-            .Where(path => !ContainerBridge.IsOnlyForContainers(path))
-            .Select(path => path.Span)
+        var leaking = topology
+            .Effects.Exposures.Where(exposure => exposure.Missing == Safeguard.Https)
+            .Select(exposure => exposure.Path.Span)
             .ToHashSet();
 
         var open = topology.Agents.Where(agent =>

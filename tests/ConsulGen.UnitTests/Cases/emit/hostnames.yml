@@ -105,3 +105,4 @@ prometheus:
   alerts: true
   alertmanagers: []
   jobs: { carts: { tags: [metrics] } }
+lint: { ignore: { api-unencrypted: left-c2 shows plain HTTP } }

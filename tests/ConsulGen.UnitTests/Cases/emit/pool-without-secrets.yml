@@ -15,7 +15,7 @@ datacenters:
 prometheus: { alerts: true, alertmanagers: [], jobs: { web: { tags: [web] } } }
 lint:
   ignore:
-    alert-without-metric: the topic
+    alerts-never-fire: the topic
     single-server: the topic
     ui-without-acl: the README then names no token
     undeclared-service: the topic

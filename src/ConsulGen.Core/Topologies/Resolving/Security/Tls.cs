@@ -10,6 +10,32 @@ namespace ConsulGen.Core.Topologies;
 public static class Tls
 {
     private const string Loopback = "127.0.0.1";
+    private const string CaName = "ca.pem";
+    private const string CertificateName = "agent.pem";
+    private const string KeyName = "agent-key.pem";
+
+    /// <summary>Whether the block uses this path unless it names another one.</summary>
+    internal static bool IsDefaultPath(string path, string configDir) =>
+        ((string[])[CaName, CertificateName, KeyName]).Any(name => path == DefaultPath(configDir, name).Text);
+
+    /// <summary>
+    /// The <c>tls</c> block that leaves an agent's certificates on its host, and adds no setting to the keys that the
+    /// author has written below <c>agent</c>.
+    /// </summary>
+    public static MapValue KeepCertificates(MapValue config, bool isServer)
+    {
+        List<(string, Value)> block = [("certificates", ScalarValue.From("external"))];
+        foreach (var file in (string[])["ca", "cert", "key"])
+            if (!Has($"defaults.{file}_file"))
+                block.Add((file, new ScalarValue(ScalarKind.Null, "null")));
+        var verifiesServers = Has("defaults.verify_outgoing") && Has("internal_rpc.verify_server_hostname");
+        var verifiesIncoming = Has("internal_rpc.verify_incoming") || Has("defaults.verify_incoming");
+        if (!verifiesServers || (isServer && !verifiesIncoming))
+            block.Add(("verify", ScalarValue.From("none")));
+        return MapValue.Derived(block);
+
+        bool Has(string setting) => KeySpellings.Find("tls." + setting).Any(k => config.At(k.Path.Split('.')) != null);
+    }
 
     /// <summary>Whether clients get their certificates from servers.</summary>
     internal static bool UsesAutoEncrypt(MapValue? block) => block?.Text("clients") == "auto_encrypt";
@@ -31,16 +57,16 @@ public static class Tls
     {
         var keys = new SecurityKeys(block, agent);
         var requestsCert = RequestsCertificate(block, agent);
-        var directory = agent.Host.ConfigDir.TrimEnd('/') + "/tls/";
-        keys.Add("tls.defaults.ca_file", keys.Or(ScalarValue.From(directory + "ca.pem"), "ca"));
+        var directory = agent.Host.ConfigDir;
+        keys.Add("tls.defaults.ca_file", keys.Or(DefaultPath(directory, CaName), "ca"));
         if (requestsCert)
         {
             keys.Add("auto_encrypt.tls", keys.DerivedFrom(block["clients"], ScalarValue.From(true)));
         }
         else
         {
-            keys.Add("tls.defaults.cert_file", keys.Or(ScalarValue.From(directory + "agent.pem"), "cert"));
-            keys.Add("tls.defaults.key_file", keys.Or(ScalarValue.From(directory + "agent-key.pem"), "key"));
+            keys.Add("tls.defaults.cert_file", keys.Or(DefaultPath(directory, CertificateName), "cert"));
+            keys.Add("tls.defaults.key_file", keys.Or(DefaultPath(directory, KeyName), "key"));
         }
 
         var issuesCerts = agent.IsServer && (UsesAutoEncrypt(block) || agent.HasAutoClients);
@@ -109,6 +135,9 @@ public static class Tls
             };
         }
     }
+
+    private static ScalarValue DefaultPath(string configDir, string name) =>
+        ScalarValue.From($"{configDir.TrimEnd('/')}/tls/{name}");
 
     private static int GetDefaultPort(string port) =>
         PortName.Find(port)?.Standard ?? throw new ArgumentException($"no port {port}", nameof(port));

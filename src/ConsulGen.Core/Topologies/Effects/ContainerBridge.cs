@@ -1,11 +1,9 @@
-using ConsulGen.Core.Topologies;
-
-namespace ConsulGen.Lint;
+namespace ConsulGen.Core.Topologies;
 
 /// <summary>A network interface that a container runtime creates, with the defaults from its documentation.</summary>
 /// <param name="Address">The host's address on the bridge.</param>
 /// <param name="Networks">The range from which the runtime's containers get their addresses.</param>
-internal sealed partial record ContainerBridge(string Interface, string Address, string Networks)
+public sealed partial record ContainerBridge(string Interface, string Address, string Networks)
 {
     public static readonly ImmutableArray<ContainerBridge> Defaults =
     [
@@ -32,7 +30,7 @@ internal sealed partial record ContainerBridge(string Interface, string Address,
         return !hasOtherTemplate && binds.All(IsLocal);
 
         static bool IsLocal(string address) =>
-            Core.Consul.Address.IsLoopback(address)
+            Consul.Address.IsLoopback(address)
             || address.StartsWith("169.254.", StringComparison.Ordinal)
             || Defaults.Any(bridge => bridge.Address == address);
     }

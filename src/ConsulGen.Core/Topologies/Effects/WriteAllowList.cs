@@ -1,10 +1,9 @@
 using ConsulGen.Core.Consul;
-using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Lint;
+namespace ConsulGen.Core.Topologies;
 
 /// <summary>An agent's <c>http_config.allow_write_http_from</c>.</summary>
-internal static class WriteAllowList
+public static class WriteAllowList
 {
     public static bool IsSet(Agent agent) => ListNetworks(agent).Any();
 
