@@ -54,7 +54,7 @@ internal static partial class AnsibleVaultFiles
     {
         var syntax = new FindingBag();
         var root = isVariableFile ? YamlReader.Read(new SourceText("", text), syntax) : null;
-        return root is not null && !syntax.Findings.Any()
+        return root is not null && syntax.Findings.Count == 0
             ? root.Entries.Select(entry => entry.Key.Text)
             : AssignedName().Matches(text).Select(match => match.Value);
     }
