@@ -159,14 +159,14 @@ public sealed class ApiClient : IDisposable
                 HttpCompletionOption.ResponseHeadersRead,
                 timeout.Token
             );
-            await using var body = new LimitedStream(await response.Content.ReadAsStreamAsync(timeout.Token));
             // Autopilot's health comes with 429 if a server is unhealthy.
             var isUnhealthy =
                 response.StatusCode == HttpStatusCode.TooManyRequests && typeof(T) == typeof(AutopilotHealth);
             if (response.StatusCode != HttpStatusCode.OK && !isUnhealthy)
-                throw await DescribeRefusal(response.StatusCode, path, body, timeout.Token);
+                throw await DescribeRefusal(response, path, timeout.Token);
             if (response.Headers.Contains("X-Consul-Results-Filtered-By-ACLs"))
                 throw new ApiException($"The token's rules hide a part of {path}.", HttpStatusCode.Forbidden);
+            await using var body = await ReadBody(response.Content, timeout.Token);
             return await JsonSerializer.DeserializeAsync(body, Json.GetTypeInfo<T>(), timeout.Token)
                 ?? throw new JsonException();
         }
@@ -181,13 +181,10 @@ public sealed class ApiClient : IDisposable
         }
     }
 
-    private async Task<ApiException> DescribeRefusal(
-        HttpStatusCode code,
-        string path,
-        Stream body,
-        CancellationToken cancel
-    )
+    private async Task<ApiException> DescribeRefusal(HttpResponseMessage answer, string path, CancellationToken cancel)
     {
+        var code = answer.StatusCode;
+        await using var body = await answer.Content.ReadAsStreamAsync(cancel);
         var start = new byte[1024];
         var length = await body.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancel);
         var original = Encoding.UTF8.GetString(start, 0, length);
@@ -268,19 +265,22 @@ public sealed class ApiClient : IDisposable
         }
     }
 
-    /// <summary>Throws <see cref="InvalidDataException"/> at the limit. Only for asynchronous reads.</summary>
-    private sealed class LimitedStream(Stream inner) : MemoryStream
+    /// <exception cref="InvalidDataException">The answer is too long.</exception>
+    /// <exception cref="IOException">The answer is cut off.</exception>
+    private static async Task<Stream> ReadBody(HttpContent content, CancellationToken cancel)
     {
-        private long _remaining = (long)MaxMegabytes << 20;
-
-        public override async ValueTask<int> ReadAsync(
-            Memory<byte> buffer,
-            CancellationToken cancellationToken = default
-        )
+        try
         {
-            var count = await inner.ReadAsync(buffer, cancellationToken);
-            _remaining -= count;
-            return _remaining < 0 ? throw new InvalidDataException() : count;
+            await content.LoadIntoBufferAsync((long)MaxMegabytes << 20, cancel);
+            return await content.ReadAsStreamAsync(cancel);
+        }
+        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
+        {
+            throw new InvalidDataException(e.Message, e);
+        }
+        catch (HttpRequestException e)
+        {
+            throw new IOException(e.Message, e);
         }
     }
 }

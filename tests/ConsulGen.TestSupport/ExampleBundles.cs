@@ -13,7 +13,7 @@ internal static class ExampleBundles
         var directory = Path.Join(AppContext.BaseDirectory, "examples");
         using var otherProcessesWait = WaitForLock($"{directory}.lock");
         foreach (var name in Names)
-            new BundleWriter(directory).Write(Inputs.Built(Compile(name), vendor: true), force: true);
+            new BundleWriter(directory, new()).Write(Inputs.Built(Compile(name), vendor: true), force: true);
         return directory;
     });
 

@@ -137,7 +137,7 @@ internal static class Inputs
         var compilation = InventoryCompiler.Compile(InventoryInput.Read(inventory, context));
         if (compilation.Build(new DeployEmitter(), vendor: true) is not { } bundle)
             return false;
-        new BundleWriter(outputDirectory).Write(bundle, force: true);
+        new BundleWriter(outputDirectory, new()).Write(bundle, force: true);
         return true;
     }
 

@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using CliWrap;
-using CliWrap.Buffered;
 
 namespace ConsulGen.Tests.Support;
 
@@ -27,23 +25,23 @@ internal static class Run
         IEnumerable<(string Name, string Value)>? environment = null
     )
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(minutes));
-        var command = new Command(Locate(program))
-            .WithArguments(arguments)
-            .WithWorkingDirectory(directory ?? DefaultDirectory)
-            .WithEnvironmentVariables(variables =>
-            {
-                variables.Set("PATH", DeclaredProgramsAttribute.SearchPath);
-                foreach (var (name, value) in environment ?? [])
-                    variables.Set(name, value);
-            })
-            .WithStandardInputPipe(PipeSource.FromString(input, Utf8))
-            .WithValidation(CommandResultValidation.None);
-        // On the thread pool, so that a test's synchronization context can't deadlock.
-        var result = Started(() =>
-            Task.Run(() => command.ExecuteBufferedAsync(Utf8, timeout.Token).Task).GetAwaiter().GetResult()
-        );
-        return new ProgramResult(result.ExitCode, result.StandardOutput, result.StandardError);
+        using var process = Start(program, arguments, directory, environment);
+        // On a thread of its own, because the program can print more than a pipe holds before it has read its input.
+        var sending = Task.Factory.StartNew(() => Send(process, input), TaskCreationOptions.LongRunning);
+        try
+        {
+            var limit = TimeSpan.FromMinutes(minutes);
+            var (output, error) = process.ReadAllBytes(limit);
+            if (!process.WaitForExit(limit))
+                throw new TimeoutException($"{program} is still running.");
+            sending.Wait();
+            return new ProgramResult(process.ExitCode, Utf8.GetString(output), Utf8.GetString(error));
+        }
+        catch (TimeoutException)
+        {
+            process.Kill(entireProcessTree: true);
+            throw;
+        }
     }
 
     /// <summary>Starts a program that runs until the caller kills it.</summary>
@@ -70,6 +68,19 @@ internal static class Run
         return Started(() => Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start"));
     }
 
+    private static void Send(Process process, string input)
+    {
+        try
+        {
+            using var stream = process.StandardInput.BaseStream;
+            stream.Write(Utf8.GetBytes(input));
+        }
+        catch (IOException)
+        {
+            // The program has ended without reading.
+        }
+    }
+
     private static string Locate(string program) =>
         OperatingSystem.IsLinux() && !program.Contains('/', StringComparison.Ordinal)
             ? Programs.Path(program)
@@ -89,7 +100,7 @@ internal static class Run
             {
                 return start();
             }
-            catch (Win32Exception e) when ((e.InnerException as Win32Exception ?? e).NativeErrorCode == TextFileBusy)
+            catch (Win32Exception e) when (e.NativeErrorCode == TextFileBusy)
             {
                 Thread.Sleep(5);
             }

@@ -87,7 +87,7 @@ internal static class BuildCommand
     {
         LinkPolicy.Check(options.Output);
         context.Progress.Begin("Building file");
-        var writer = new BundleWriter(options.Output, _ => context.Progress.Count());
+        var writer = new BundleWriter(options.Output, context.Git, _ => context.Progress.Count());
         VersionPin.Check(Target(options, bundle), options.AllowDowngrade);
         var changes = writer.Write(bundle, options.Force);
         var foreign = changes.ListForeignFiles();

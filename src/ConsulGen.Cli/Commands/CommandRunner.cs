@@ -11,8 +11,8 @@ internal static class CommandRunner
         var context = streams.WithSanitizedOutput();
         try
         {
-            using var git = GitRepository.BeginSession();
-            var code = Dispatch(args, context);
+            using var git = new GitSession();
+            var code = Dispatch(args, context with { Git = git });
             context.Out.Flush();
             return code;
         }

@@ -37,10 +37,10 @@ internal static class PlanCommand
     {
         if (!Formats.Contains(options.Format))
             return context.RefuseFormat(options.Format, Formats);
-        options.Complete(context);
+        var settings = options.ToSettings(context);
         _ = Task.Run(BundleBuilder.LoadTemplates);
         List<string> paths = [.. options.Inventories];
-        var git = options.Base is { } revision ? new GitRevision(revision) : null;
+        var git = options.Base is { } revision ? new GitRevision(context.Git, revision) : null;
         var pairs = git is null
             ? ReadFiles(paths, context)
             : InventoryChange.FromGit(git, paths, options.Output, context);
@@ -52,28 +52,17 @@ internal static class PlanCommand
         foreach (var problem in skipped.Values)
             WriteSkippedCluster(problem, options, context);
         pairs.RemoveAll(pair => SkippedClusters.IsAmong(pair, skipped));
+        var review = new ChangeReview(settings, git);
         var plans = new List<ChangePlan?>();
         foreach (var pair in pairs)
         {
-            var bundle = git is null ? null : new CommittedFiles(git, options.Output).FindBundle(pair);
-            plans.Add(CreatePlan(pair, git, options, bundle, changedPaths: null));
+            plans.Add(review.CreatePlan(pair, review.FindBundle(pair), changedPaths: null));
             Write(plans[^1], pair, isList, options, context);
         }
 
         if (plans.Contains(null))
             return ExitCode.Usage;
-        return skipped.Count > 0 ? ExitCode.GateFails : ChooseExitCode([.. plans.OfType<ChangePlan>()], options);
-    }
-
-    public static int ChooseExitCode(List<ChangePlan> plans, PlanningOptions options)
-    {
-        if (plans.Exists(plan => plan.Verdict == Verdict.Blocked || plan.HighestSeverity >= options.FailOn))
-            return ExitCode.GateFails;
-        if (!options.DetailedExitCode)
-            return ExitCode.Ok;
-        if (plans.Exists(plan => plan.HasManualTasks))
-            return ExitCode.ManualTasks;
-        return plans.Exists(plan => plan.HasChanges) ? ExitCode.SafeChange : ExitCode.Ok;
+        return skipped.Count > 0 ? ExitCode.GateFails : review.ChooseExitCode([.. plans.OfType<ChangePlan>()]);
     }
 
     private static List<InventoryChange> ReadFiles(List<string> paths, CliContext context)
@@ -92,39 +81,6 @@ internal static class PlanCommand
         var path = paths.ElementAtOrDefault(1) ?? InventoryInput.DefaultPath;
         var (old, next) = InventoryPair.Compile(paths[0], path, context);
         return [new InventoryChange(path, old, next)];
-    }
-
-    /// <param name="git">Null if the old inventory is a file.</param>
-    /// <param name="bundle">The result of <see cref="CommittedFiles.FindBundle"/>.</param>
-    /// <param name="changedPaths">See <see cref="PlanSettings.ChangedPaths"/>.</param>
-    /// <returns>Null if an inventory can't be read.</returns>
-    public static ChangePlan? CreatePlan(
-        InventoryChange pair,
-        GitRevision? git,
-        PlanningOptions options,
-        ICommittedBundle? bundle,
-        IReadOnlyCollection<string>? changedPaths
-    )
-    {
-        if (pair.New is null)
-            return Planner.CreateForDeletion(pair.Old!);
-        var committed = git is null ? null : new CommittedFiles(git, options.Output);
-        var settings = new PlanSettings
-        {
-            InventoryPath = pair.InventoryPath == "-" ? "INVENTORY" : pair.InventoryPath,
-            OutputPath = options.Output,
-            IsSameFile = git is not null,
-            CommittedBundle = bundle,
-            ChangedPaths = changedPaths,
-            DeployEmitter = new DeployEmitter(),
-            Secrets = [.. committed?.ReadSecrets(pair) ?? []],
-            Unread = git is null
-                ? []
-                : [.. StaleExports.Find(pair, git, options.Output), .. MovedMachines.Find(pair)],
-            Today = options.Today,
-        };
-        var plan = Planner.CreatePlan(pair.Old, pair.New, settings);
-        return plan is null ? null : plan with { Base = pair.Commit, NewerBranch = pair.NewerBranch };
     }
 
     private static void WriteSkippedCluster(GateProblem problem, PlanOptions options, CliContext context)

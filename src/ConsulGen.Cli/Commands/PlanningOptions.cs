@@ -36,12 +36,12 @@ internal abstract class PlanningOptions : CommandOptions
     [Option("color", Default = ColorMode.Auto, HelpText = ColorHelp)]
     public ColorMode Color { get; set; }
 
-    /// <summary>Checks the options, and sets <see cref="Today"/> from the clock unless it is set.</summary>
     /// <exception cref="InputException">An option has a wrong value.</exception>
-    public void Complete(CliContext context)
+    public GateSettings ToSettings(CliContext context)
     {
-        Today ??= context.Today;
-        if (Today is { } today && !DateOnly.TryParseExact(today, "yyyy-MM-dd", out _))
+        var today = Today ?? context.Today;
+        if (!DateOnly.TryParseExact(today, "yyyy-MM-dd", out _))
             throw new InputException($"\"{today}\" is not a date such as 2027-01-31.");
+        return new GateSettings(Output, today, FailOn, DetailedExitCode) { Base = Base };
     }
 }

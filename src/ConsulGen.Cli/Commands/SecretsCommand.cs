@@ -158,7 +158,7 @@ internal static class SecretsCommand
         CliContext context
     )
     {
-        if (SecretLeaks.FindLeak(arguments, CommandOptions.DefaultOutput, context) is var (message, advice))
+        if (new SecretLeaks(context).FindLeak(arguments, CommandOptions.DefaultOutput) is var (message, advice))
             return Fail([new SecretsProblem(message)], context, advice);
 
         // Without a password file, FindVault would use the one of ansible.cfg. A stranger's can name a program to run.

@@ -14,11 +14,13 @@ internal sealed class AnsibleSources
     private readonly Compilation _inventory;
     private readonly string _output;
     private readonly List<string> _paths;
+    private readonly GitSession _git;
 
-    private AnsibleSources(Compilation inventory, string ansibleInventory, string output)
+    private AnsibleSources(Compilation inventory, string ansibleInventory, string output, GitSession git)
     {
         _inventory = inventory;
         _output = output;
+        _git = git;
         _paths = [.. ListPaths(ansibleInventory)];
     }
 
@@ -26,9 +28,9 @@ internal sealed class AnsibleSources
 
     /// <param name="output">The directory of the bundles.</param>
     /// <returns>Null if no hosts are exported from <c>deploy.ansible_inventory</c>.</returns>
-    public static AnsibleSources? Find(Compilation inventory, string output) =>
+    public static AnsibleSources? Find(Compilation inventory, string output, GitSession git) =>
         inventory is { Topology.Deploy.AnsibleInventory: { } setting, AnsibleExports.IsEmpty: false }
-            ? new AnsibleSources(inventory, UserPath.Resolve(setting)!, output)
+            ? new AnsibleSources(inventory, UserPath.Resolve(setting)!, output, git)
             : null;
 
     /// <summary>The files that have changed since a commit, and that no export has read since.</summary>
@@ -55,7 +57,7 @@ internal sealed class AnsibleSources
     public bool RecordExport()
     {
         var text = "";
-        if (GitRepository.Find(SumFile) is { } repository && FindLastExport(repository) is { } last)
+        if (_git.FindRepository(SumFile) is { } repository && FindLastExport(repository) is { } last)
         {
             // A later commit can also undo an earlier one.
             var inside = _paths.FindAll(last.Covers);
@@ -91,7 +93,7 @@ internal sealed class AnsibleSources
     {
         var hashes = new Dictionary<string, string>();
         var present = files.Concat(_inventory.AnsibleExports).Where(File.Exists);
-        foreach (var group in present.GroupBy(file => GitRepository.Find(file)!))
+        foreach (var group in present.GroupBy(file => _git.FindRepository(file)!))
             foreach (var (file, hash) in group.Zip(group.Key.HashFiles(group)))
                 hashes[file] = hash;
         var exports = string.Concat(_inventory.AnsibleExports.Select(hashes.GetValueOrDefault));
@@ -99,7 +101,7 @@ internal sealed class AnsibleSources
         return files.ConvertAll(file =>
         {
             // A submodule is one entry, with its commit as its content.
-            var content = Directory.Exists(file) ? GitRepository.Find(file)!.DescribeHead("") : null;
+            var content = Directory.Exists(file) ? _git.FindRepository(file)!.DescribeHead("") : null;
             var sum = new Content(exports + (content ?? hashes.GetValueOrDefault(file, "deleted"))).Hash[..32];
             return $"{sum}  {LocalPath.GetRelativePath(home, file)}";
         });

@@ -62,7 +62,7 @@ internal sealed class EngineProcess : IDisposable
             ("launcher", PathOf("socket")),
             ("inventory_arguments", options.DescribeInventory()),
             ("output_arguments", options.Output == "output" ? null : Shell.Line("-o", options.Output)),
-            ("commit", options is ChangeOptions ? DescribeCommit(options.Inventory) : null),
+            ("commit", options is ChangeOptions ? DescribeCommit(options.Inventory, workspace.Git) : null),
         ]);
         var start = topology.SshHosts.Any()
             ? CreateAnsibleCommand(topology, bundle, [.. arguments, .. options.Rest])
@@ -135,12 +135,12 @@ internal sealed class EngineProcess : IDisposable
     }
 
     /// <summary>The inventory's commit, for the cluster's record. Null if Git doesn't tell.</summary>
-    public static string? DescribeCommit(string inventory)
+    public static string? DescribeCommit(string inventory, GitSession git)
     {
         try
         {
             // The run itself has put a lock into the directory of secrets.
-            return GitRepository.Find(inventory)?.DescribeHead(ignoredName: SecretsDirectory.Lock);
+            return git.FindRepository(inventory)?.DescribeHead(ignoredName: SecretsDirectory.Lock);
         }
         catch (InputException)
         {

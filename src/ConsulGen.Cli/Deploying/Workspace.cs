@@ -39,6 +39,8 @@ internal sealed class Workspace : IDisposable
 
     public Topology Topology => Inventory.Topology!;
 
+    public GitSession Git => _context.Git;
+
     public string BundleDirectory => LocalPath.Join(_options.Output, Topology.Name);
 
     public SecretsArguments Secrets =>
@@ -79,7 +81,7 @@ internal sealed class Workspace : IDisposable
         _options.DeploysRemovals
         && SecretsUpdate.Changes is [_, ..] changes
         && changes.All(change => change.Action == SecretAction.Deleted)
-        && Secrets.KeepsUnused;
+        && Secrets.KeepsUnused(_context.Git);
 
     /// <summary>Exports the hosts again, and updates the secrets in memory.</summary>
     /// <param name="mayCreateSecrets">Whether the topology may get its first secrets.</param>
@@ -120,13 +122,14 @@ internal sealed class Workspace : IDisposable
     public void CompareBundle()
     {
         _context.Progress.Begin("Comparing file");
-        NoteChanges(new BundleWriter(_options.Output, _ => _context.Progress.Count()).Compare(_bundle));
+        NoteChanges(new BundleWriter(_options.Output, _context.Git, _ => _context.Progress.Count()).Compare(_bundle));
     }
 
     /// <summary>Writes a vendored bundle below a private directory, for the engine. Returns its path.</summary>
     public string StageBundle(string directory)
     {
-        new BundleWriter(directory).Write(Inventory.Build(new DeployEmitter(), vendor: true)!, force: false);
+        var bundle = Inventory.Build(new DeployEmitter(), vendor: true)!;
+        new BundleWriter(directory, _context.Git).Write(bundle, force: false);
         return Path.Join(directory, Topology.Name);
     }
 
@@ -148,14 +151,14 @@ internal sealed class Workspace : IDisposable
         }
 
         if (_bundleDiffers is not false)
-            NoteChanges(new BundleWriter(_options.Output).Write(_bundle, force: false));
+            NoteChanges(new BundleWriter(_options.Output, _context.Git).Write(_bundle, force: false));
         IsSaved = true;
     }
 
     /// <summary>Lets the gate know that the saved exports fit Ansible's files, also if they haven't changed.</summary>
     public void RecordExport()
     {
-        if (AnsibleSources.Find(Inventory, _options.Output) is { } sources && sources.RecordExport())
+        if (AnsibleSources.Find(Inventory, _options.Output, _context.Git) is { } sources && sources.RecordExport())
             _sumFile = sources.SumFile;
     }
 
@@ -187,7 +190,7 @@ internal sealed class Workspace : IDisposable
         context.Progress.Begin("Checking the inventory");
         _ = Task.Run(BundleBuilder.LoadTemplates);
         var input = InventoryInput.Read(options.Inventory, context);
-        var origins = new SecretOrigins(options.Output, options.Secrets);
+        var origins = new SecretOrigins(context.Git, options.Output, options.Secrets);
         var inventory = InventoryCompiler.Compile(input, new() { ExportHosts = export, SecretOrigins = origins });
         if (BundleLocation.Build(inventory, options.Inventory, options.Output) is { } bundle)
         {

@@ -32,10 +32,10 @@ internal sealed class BundleComparison
     /// <param name="force">Whether to replace and delete foreign files.</param>
     /// <param name="onFile">Called for each file, from several threads.</param>
     /// <exception cref="IOException">The directory can't be read.</exception>
-    public BundleComparison(Bundle bundle, string directory, bool force, Action<BundleFile>? onFile)
+    public BundleComparison(Bundle bundle, string directory, GitSession git, bool force, Action<BundleFile>? onFile)
     {
         _disk = new DiskTree(directory);
-        _trackedFiles = new(() => ListTrackedFiles(directory));
+        _trackedFiles = new(() => ListTrackedFiles(directory, git));
         var paths = bundle.Render(file =>
         {
             onFile?.Invoke(file);
@@ -50,7 +50,7 @@ internal sealed class BundleComparison
         Changes = ListChanges(force);
         if (Changes.ListForeignFiles().Count > 0)
         {
-            _earlierPaths = [.. _earlierPaths, .. EarlierBuilds.ReadUnfinishedMerge(directory)];
+            _earlierPaths = [.. _earlierPaths, .. EarlierBuilds.ReadUnfinishedMerge(directory, git)];
             Changes = ListChanges(force);
         }
     }
@@ -134,9 +134,9 @@ internal sealed class BundleComparison
     }
 
     /// <summary>The files of the vendored playbook that Git tracks. Empty outside of a repository.</summary>
-    private static HashSet<string> ListTrackedFiles(string directory)
+    private static HashSet<string> ListTrackedFiles(string directory, GitSession git)
     {
-        if (GitRepository.Find(directory) is not { } repository)
+        if (git.FindRepository(directory) is not { } repository)
             return [];
         var entries = repository.ListTracked(Path.Join(directory, "deploy"));
         return [.. entries.Select(file => LocalPath.GetRelativePath(directory, Path.Join(repository.Root, file.Path)))];

@@ -10,7 +10,7 @@ namespace ConsulGen.Cli;
 /// </remarks>
 /// <param name="outputDirectory">The parent directory. It is created if it is missing.</param>
 /// <param name="onFile">Called for each file that is rendered, from several threads.</param>
-internal sealed class BundleWriter(string outputDirectory, Action<BundleFile>? onFile = null)
+internal sealed class BundleWriter(string outputDirectory, GitSession git, Action<BundleFile>? onFile = null)
 {
     /// <summary>Returns what <see cref="Write"/> would do without force. It writes nothing.</summary>
     /// <exception cref="BundleWriteException">The directory can't be read, or is a symbolic link.</exception>
@@ -18,7 +18,7 @@ internal sealed class BundleWriter(string outputDirectory, Action<BundleFile>? o
     {
         try
         {
-            return new BundleComparison(bundle, GetDirectory(bundle.Name), force: false, onFile).Changes;
+            return new BundleComparison(bundle, GetDirectory(bundle.Name), git, force: false, onFile).Changes;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -69,7 +69,7 @@ internal sealed class BundleWriter(string outputDirectory, Action<BundleFile>? o
 
     private BundleChanges Update(Bundle bundle, string directory, string staging, bool force)
     {
-        var comparison = new BundleComparison(bundle, directory, force, onFile);
+        var comparison = new BundleComparison(bundle, directory, git, force, onFile);
         if (comparison.Changes.IsUpToDate || comparison.Changes.ListForeignFiles().Count > 0)
             return comparison.Changes;
 

@@ -32,9 +32,9 @@ internal static class EarlierBuilds
     /// If one branch removes a host and the other changes it, Git keeps the changed files, although the merged manifest
     /// has no trace of them.
     /// </remarks>
-    public static IEnumerable<string> ReadUnfinishedMerge(string directory)
+    public static IEnumerable<string> ReadUnfinishedMerge(string directory, GitSession git)
     {
-        if (GitRepository.Find(directory) is not { } repository)
+        if (git.FindRepository(directory) is not { } repository)
             return [];
         try
         {

@@ -8,13 +8,15 @@ namespace ConsulGen.Cli;
 /// <see cref="InputException"/> if Git can't answer, so that a missing file always means a new inventory.
 /// </summary>
 /// <param name="revision">See <see cref="BaseCommits"/>.</param>
-internal sealed class GitRevision(string revision, Profile profile = Profile.Default) : IInventoryTree
+internal sealed class GitRevision(GitSession git, string revision, Profile profile = Profile.Default) : IInventoryTree
 {
     private readonly Dictionary<GitRepository, BaseCommits> _commits = [];
     private readonly Dictionary<GitCommit, DirectoryAnswers<GitListing>> _listings = [];
     private readonly Dictionary<GitCommit, List<string>> _deleted = [];
     private readonly Dictionary<string, GitRevision> _newer = [];
     private readonly Dictionary<string, Compilation?> _compiled = [];
+
+    public GitSession Session => git;
 
     /// <summary>The set of rules for the old inventories, which the new ones must share.</summary>
     public Profile Profile => profile;
@@ -94,7 +96,7 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
         var (compared, named) = Resolve(path);
         if (compared.Hash == named)
             return null;
-        var newest = _newer.GetOrAdd(named, _ => new(named)).Compile(path, new CompileOptions { Lint = false });
+        var newest = _newer.GetOrAdd(named, _ => new(git, named)).Compile(path, new CompileOptions { Lint = false });
         return newest?.Source?.Text == old?.Source?.Text ? null : revision;
     }
 
@@ -166,11 +168,11 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
     /// <summary>A submodule of the current repository is at the commit that the revision records for it.</summary>
     private BaseCommits Resolve(string path)
     {
-        var repository = GitRepository.Find(path) ?? throw Unreadable(path, "It is not in a Git repository.");
+        var repository = git.FindRepository(path) ?? throw Unreadable(path, "It is not in a Git repository.");
         var current = LinkPolicy.WorkTreeOf(".");
         while (current is not null && repository.Root != current && LinkPolicy.IsBelow(repository.Root, current))
         {
-            var outer = GitRepository.Find(Path.GetDirectoryName(repository.Root)!)!;
+            var outer = git.FindRepository(Path.GetDirectoryName(repository.Root)!)!;
             if (outer.ListTracked(repository.Root).ToList() is not [{ Kind: GitKind.Submodule }])
                 break;
             repository = outer;

@@ -59,7 +59,7 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
 
     private LoadedInventory Compile(string path, InventoryFiles input)
     {
-        var origins = Output is null ? null : new SecretOrigins(Output);
+        var origins = Output is null ? null : new SecretOrigins(context.Git, Output);
         var options = new CompileOptions { Profile = profile, SecretOrigins = origins };
         return new(path, _compiled.GetOrAdd(path, _ => InventoryCompiler.Compile(input, options)));
     }

@@ -7,14 +7,14 @@ namespace ConsulGen.Cli;
 /// <inheritdoc cref="ISecretOrigins"/>
 /// <param name="output">The directory of the bundles.</param>
 /// <param name="secrets">The directory of the secrets, or null for the default.</param>
-internal sealed class SecretOrigins(string output, string? secrets = null) : ISecretOrigins
+internal sealed class SecretOrigins(GitSession git, string output, string? secrets = null) : ISecretOrigins
 {
     private KnownSecrets? _known;
 
     public string? FindIgnorePattern(string path)
     {
         path = LinkPolicy.NameOf(path);
-        return GitRepository.Find(path)?.FindSharedIgnorePattern(path) is { } match
+        return git.FindRepository(path)?.FindSharedIgnorePattern(path) is { } match
             ? $"the pattern `{match.Pattern.Truncate()}` at `{match.Position}`"
             : null;
     }

@@ -5,18 +5,18 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Cli;
 
 /// <summary>Finds the plain secrets that Git tracks or would add.</summary>
-internal static partial class SecretLeaks
+internal sealed partial class SecretLeaks(CliContext context)
 {
     private const string IgnoreFile = SecretsDirectory.IgnoreFile;
     private const string IgnoreAll = "# Plain secrets. ConsulGen deletes this file when it encrypts them.\n*\n";
 
     /// <summary>The files of a directory of secrets that Git stores in plain text, as paths from there.</summary>
     /// <remarks>It reads Git's index and objects, so it follows no link that a pull request has added.</remarks>
-    private static List<string> ListTrackedPlainFiles(string directory, string inventory)
+    private List<string> ListTrackedPlainFiles(string directory, string inventory)
     {
         if (LinkPolicy.WorkTreeOf(inventory) is not { } root || !LinkPolicy.IsBelow(Path.GetFullPath(directory), root))
             return [];
-        var repository = GitRepository.Find(directory)!;
+        var repository = context.Git.FindRepository(directory)!;
         return
         [
             .. from entry in repository.ListTracked(directory)
@@ -29,10 +29,10 @@ internal static partial class SecretLeaks
     /// The files anywhere in the inventory's repository in which Git stores one of the cluster's secrets, and the
     /// private keys in the directory of secrets. The paths are from the current directory.
     /// </summary>
-    private static List<string> ListTrackedCopies(SecretsArguments secrets, string output)
+    private List<string> ListTrackedCopies(SecretsArguments secrets, string output)
     {
         var known = secrets.OpenKnownSecrets();
-        if (known.IsEmpty || GitRepository.Find(secrets.Inventory) is not { } repository)
+        if (known.IsEmpty || context.Git.FindRepository(secrets.Inventory) is not { } repository)
             return [];
         // The hosts' files are most of a repository, and have only what their sources have.
         var bundles = Path.GetFullPath(output);
@@ -49,7 +49,7 @@ internal static partial class SecretLeaks
 
     /// <summary>The problem for <c>check</c> and <c>secrets --check</c>. Null if Git tracks no plain secret.</summary>
     /// <param name="output">The directory of the bundles.</param>
-    public static (string Message, string Advice)? FindLeak(SecretsArguments secrets, string output, CliContext context)
+    public (string Message, string Advice)? FindLeak(SecretsArguments secrets, string output)
     {
         const string Rotate = "If you have pushed them, replace the secrets with `consulgen secrets --rotate all`.";
         var directory = secrets.Directory;
@@ -64,12 +64,12 @@ internal static partial class SecretLeaks
                 $"Git tracks plain copies of the secrets of {secrets.Topology.Name}: {HostNames.Short(copies)}.",
                 $"Remove the secrets from these files, or remove the files with `git rm --cached`. {Rotate}"
             );
-        if (!SecretsInGit.IsCommitted(directory, secrets.Inventory))
+        if (!SecretsInGit.IsCommitted(directory, secrets.Inventory, context.Git))
             return null;
-        var repository = GitRepository.Find(directory)!;
+        var repository = context.Git.FindRepository(directory)!;
         var passwords = VaultPasswords.ListPlainFiles(secrets.VaultPasswordFile, context);
         foreach (var file in passwords.Select(ResolveLinks))
-            if (GitRepository.Find(file)?.Root == repository.Root)
+            if (context.Git.FindRepository(file)?.Root == repository.Root)
                 if (repository.ListTracked(file).Any(entry => IsStoredPlain(entry, repository)))
                     return (
                         $"Git tracks the Vault password {file} together with the secrets in {directory}.",
@@ -81,7 +81,7 @@ internal static partial class SecretLeaks
     /// <summary>
     /// Returns the update with a .gitignore that hides plain secrets, until Ansible Vault or a filter encrypts them.
     /// </summary>
-    public static SecretsUpdate UpdateIgnoreFile(SecretsUpdate update, string directory, bool isEncrypted)
+    public SecretsUpdate UpdateIgnoreFile(SecretsUpdate update, string directory, bool isEncrypted)
     {
         var path = Path.Join(directory, IgnoreFile);
         var files = update.Files.ToDictionary();
@@ -93,20 +93,20 @@ internal static partial class SecretLeaks
 
         // A directory outside of a repository can become a part of one.
         bool NeedsIgnoreFile() =>
-            GitRepository.Find(directory) is { } repository
+            context.Git.FindRepository(directory) is { } repository
                 ? ListExposed(repository, directory, update.PlainFiles).Count > 0
                 : files.Count > 0;
     }
 
     /// <summary>Why <c>git add .</c> would leak a secret after the update. Null if it wouldn't.</summary>
     /// <param name="passwordFiles">Those of Ansible Vault. Empty unless the secrets are encrypted.</param>
-    public static string? FindRefusal(SecretsUpdate update, SecretsArguments secrets, IEnumerable<string> passwordFiles)
+    public string? FindRefusal(SecretsUpdate update, SecretsArguments secrets, IEnumerable<string> passwordFiles)
     {
         var directory = secrets.Directory;
         if (ListUncoveredCopies(update, secrets) is [_, ..] copies)
             return $"{directory} has copies of secrets that would stay in plain text, and that Git would no longer "
                 + $"ignore: {HostNames.Short(copies)}. Delete them, or move them out of the repository.";
-        if (GitRepository.Find(directory) is not { } repository)
+        if (context.Git.FindRepository(directory) is not { } repository)
             return null;
         var exposed = ListExposed(repository, directory, update.PlainFiles);
         var tracked = repository.ListTracked(directory).Select(entry => entry.Path).ToHashSet();
@@ -119,7 +119,7 @@ internal static partial class SecretLeaks
                 + $"--vault-password-file FILE, or add the line * to {LocalPath.Join(directory, IgnoreFile)}.";
 
         var targets = passwordFiles.Select(ResolveLinks);
-        var sameRepository = targets.Where(file => GitRepository.Find(file)?.Root == repository.Root);
+        var sameRepository = targets.Where(file => context.Git.FindRepository(file)?.Root == repository.Root);
         if (ListExposed(repository, ".", [.. sameRepository]) is not [var password, ..])
             return null;
         var isHidden = !update.Files.ContainsKey(IgnoreFile)

@@ -20,7 +20,7 @@ internal sealed record SecretsArguments(
     public string Directory => DirectoryOption ?? DefaultDirectory;
 
     /// <summary>Whether no branch of Git could bring back the secrets of a removed host.</summary>
-    public bool KeepsUnused => !SecretsInGit.FollowsBranches(Directory, Inventory);
+    public bool KeepsUnused(GitSession git) => !SecretsInGit.FollowsBranches(Directory, Inventory, git);
 
     private string DefaultDirectory => SecretsDirectory.FindDefault(Topology);
 
@@ -57,7 +57,7 @@ internal sealed record SecretsArguments(
         new(new ExternalSecrets(Topology, context), FormatCommand("secrets"), RepairCommand: FormatCommand("secrets"))
         {
             Inventory = CreateOwnership(context).ChooseOwnerOfSecrets(Directory),
-            KeepsUnused = KeepsUnused,
+            KeepsUnused = KeepsUnused(context.Git),
         };
 
     /// <summary>A command line for the same inventory, directory and password file.</summary>

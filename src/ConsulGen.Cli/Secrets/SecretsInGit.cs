@@ -9,20 +9,20 @@ internal static class SecretsInGit
     /// Whether Git tracks an index in the directory, and that is in the inventory's repository. A stranger's pull
     /// request can set the path.
     /// </summary>
-    public static bool IsCommitted(string directory, string inventory) =>
-        Tracks(directory, inventory, SecretFiles.Index);
+    public static bool IsCommitted(string directory, string inventory, GitSession git) =>
+        Tracks(directory, inventory, SecretFiles.Index, git);
 
     /// <summary>Whether Git also tracks the private files, so that each branch has its own secrets.</summary>
-    public static bool FollowsBranches(string directory, string inventory) =>
-        Tracks(directory, inventory, SecretFiles.StateKey);
+    public static bool FollowsBranches(string directory, string inventory, GitSession git) =>
+        Tracks(directory, inventory, SecretFiles.StateKey, git);
 
     /// <summary>Keeps a stranger's pull request from making a check read the secrets of another repository.</summary>
     /// <exception cref="InputException">A committed link in the directory leads out of the repository.</exception>
-    public static void CheckLinks(string directory, string inventory)
+    public static void CheckLinks(string directory, string inventory, GitSession git)
     {
         var root = LinkPolicy.RepositoryOf(inventory);
         LinkPolicy.CheckBelow(root, directory);
-        if (GitRepository.Find(directory) is { } repository)
+        if (git.FindRepository(directory) is { } repository)
             foreach (var link in repository.ListTracked(directory).Where(entry => entry.Kind == GitKind.Link))
                 LinkPolicy.CheckBelow(root, LocalPath.Join(repository.Root, link.Path));
     }
@@ -35,7 +35,7 @@ internal static class SecretsInGit
         foreach (var parent in ListParents(secrets.Inventory))
         {
             var directory = LocalPath.Join(parent, secrets.Directory);
-            if (IsCommitted(directory, secrets.Inventory))
+            if (IsCommitted(directory, secrets.Inventory, context.Git))
                 context.Error.WriteLine($"warning: {directory} wasn't checked. Run this command in {parent}.");
         }
     }
@@ -51,11 +51,11 @@ internal static class SecretsInGit
                select LocalPath.GetRelativePath(".", Path.Join(root, parent));
     }
 
-    private static bool Tracks(string directory, string inventory, string name)
+    private static bool Tracks(string directory, string inventory, string name, GitSession git)
     {
         if (!Directory.Exists(directory) || LinkPolicy.WorkTreeOf(inventory) is not { } root)
             return false;
         return LinkPolicy.IsBelow(Path.GetFullPath(directory), root)
-            && GitRepository.Find(directory)!.ListTracked(directory).Any(entry => Path.GetFileName(entry.Path) == name);
+            && git.FindRepository(directory)!.ListTracked(directory).Any(entry => Path.GetFileName(entry.Path) == name);
     }
 }

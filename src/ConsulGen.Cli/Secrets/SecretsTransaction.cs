@@ -45,9 +45,10 @@ internal sealed class SecretsTransaction(SecretsArguments arguments, CliContext 
             context.Error.WriteLine("warning: " + warning);
         if (update.Problems.Count > 0)
             return update;
-        update = SecretLeaks.UpdateIgnoreFile(update, _path, IsEncrypted);
+        var leaks = new SecretLeaks(context);
+        update = leaks.UpdateIgnoreFile(update, _path, IsEncrypted);
         var passwords = IsEncrypted ? VaultPasswords.ListPlainFiles(arguments.VaultPasswordFile, context) : [];
-        return SecretLeaks.FindRefusal(update, arguments, passwords) is { } refusal
+        return leaks.FindRefusal(update, arguments, passwords) is { } refusal
             ? new SecretsUpdate { Problems = [new SecretsProblem(refusal)] }
             : update;
     }

@@ -74,9 +74,6 @@ public sealed record NameReference(ScalarValue Name, NameOwner Owner, EntryField
         && keys.Count("destination_peer", "destination_namespace", "destination_partition") == 0
         && keys.Text("destination_type") != "prepared_query";
 
-    /// <summary>The datacenter in which a service is looked up first. Null if it can be any.</summary>
-    public string? TargetDatacenter => Siblings.Text("datacenter") is [_, ..] named ? named : Owner.Datacenter;
-
     private static IEnumerable<(ScalarValue Name, MapValue Parent)> Follow(
         Value? value,
         string[] path,

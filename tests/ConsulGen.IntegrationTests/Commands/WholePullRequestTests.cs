@@ -348,10 +348,10 @@ public sealed class WholePullRequestTests : IDisposable
         Git("rm", "-q", "secrets/prod/.gitignore");
         Commit();
         _repository.Write("secrets/prod/.lock", "");
-        using var session = GitRepository.BeginSession();
-        Assert.Matches("^[0-9a-f]+$", EngineProcess.DescribeCommit(_repository[Prod]));
+        using var git = new GitSession();
+        Assert.Matches("^[0-9a-f]+$", EngineProcess.DescribeCommit(_repository[Prod], git));
         Edit(Prod, "INFO", "WARN");
-        Assert.EndsWith("-dirty", EngineProcess.DescribeCommit(_repository[Prod]));
+        Assert.EndsWith("-dirty", EngineProcess.DescribeCommit(_repository[Prod], git));
     }
 
     private string Plan(int exitCode, string options = "") =>

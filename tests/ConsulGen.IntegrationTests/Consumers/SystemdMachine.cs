@@ -19,7 +19,7 @@ internal static class SystemdMachine
         {
             // All are versions of one cluster, because a host refuses the files of another.
             var bundle = Inputs.Built(Inputs.Compile(inventory, "prod"), vendor: true);
-            new BundleWriter(directory["new"]).Write(bundle, force: false);
+            new BundleWriter(directory["new"], new()).Write(bundle, force: false);
             Directory.Move(directory["new/prod"], directory["bundles/" + name]);
         }
 

@@ -43,7 +43,7 @@ internal static class BuilderProcess
     {
         if (Environment.GetEnvironmentVariable(Variable)?.Split(' ', 2) is not [var mode, var output])
             return;
-        var writer = new BundleWriter(output);
+        var writer = new BundleWriter(output, new());
         writer.Write(First, force: false);
         Console.WriteLine("ready");
         while (mode == "forever")

@@ -33,9 +33,9 @@ internal sealed class OutputDirectory : IDisposable
         return new Bundle(name, parts.Count, part => parts[part]);
     }
 
-    public string Build(Bundle bundle, bool force = false) => Show(new BundleWriter(Path).Write(bundle, force));
+    public string Build(Bundle bundle, bool force = false) => Show(new BundleWriter(Path, new()).Write(bundle, force));
 
-    public string Check(Bundle bundle) => Show(new BundleWriter(Path).Compare(bundle));
+    public string Check(Bundle bundle) => Show(new BundleWriter(Path, new()).Compare(bundle));
 
     public string Read(string path) => File.ReadAllText(this[path]);
 

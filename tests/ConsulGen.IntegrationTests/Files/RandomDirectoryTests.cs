@@ -17,7 +17,7 @@ public sealed class RandomDirectoryTests
         foreach (var name in new[] { "a", "b", "e" })
             File.WriteAllText(Path.Join(victim, name), "theirs\n");
         var ours = new HashSet<string>();
-        var writer = new BundleWriter(output.Path);
+        var writer = new BundleWriter(output.Path, new());
         for (var round = 0; round < 150; round++)
         {
             var bundle = RandomBundle(random);

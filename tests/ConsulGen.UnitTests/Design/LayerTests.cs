@@ -21,10 +21,12 @@ public sealed partial class LayerTests
         "Files",
         "Inputs",
         "Usage",
+        "Rules",
         "Rendering",
         "Baselines",
         "Secrets",
         "Deploying",
+        "Gates",
         "Commands",
     ];
 

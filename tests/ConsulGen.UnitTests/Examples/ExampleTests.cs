@@ -39,7 +39,7 @@ public class ExampleTests
         var bundle = ExampleBundles.Build(name);
         // The writer also sets file modes.
         if (Repository.Accepts)
-            new BundleWriter(Repository.PathOf("output")).Write(bundle, force: true);
+            new BundleWriter(Repository.PathOf("output"), new()).Write(bundle, force: true);
         var directory = Repository.PathOf($"output/{bundle.Name}");
         var committed = Directory
             .GetFiles(directory, "*", SearchOption.AllDirectories)
@@ -58,7 +58,7 @@ public class ExampleTests
     public void the_committed_bundle_passes_the_check(string name)
     {
         var bundle = ExampleBundles.Build(name);
-        Assert.Empty(new BundleWriter(Repository.PathOf("output")).Compare(bundle).Changes);
+        Assert.Empty(new BundleWriter(Repository.PathOf("output"), new()).Compare(bundle).Changes);
     }
 
     [Theory]

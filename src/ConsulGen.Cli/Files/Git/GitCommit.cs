@@ -131,7 +131,7 @@ internal sealed class GitCommit
     private GitCommit OpenSubmodule(string path, string hash)
     {
         var root = LocalPath.Join(Repository.Root, path);
-        if (GitRepository.Find(root) is { } repository && repository.Root == root)
+        if (Repository.Session.FindRepository(root) is { } repository && repository.Root == root)
             return new GitCommit(repository, hash);
         throw new InputException(
             $"The submodule {path} isn't checked out. Run `git submodule update --init --recursive`."

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace ConsulGen.Cli;
@@ -10,8 +9,6 @@ namespace ConsulGen.Cli;
 /// <remarks>Paths are from the current directory, unless a parameter says otherwise.</remarks>
 internal sealed class GitRepository : IDisposable
 {
-    private static readonly AsyncLocal<Session?> CurrentSession = new();
-
     /// <summary>A hook gets these variables for its own repository. They would mislead Git in a submodule.</summary>
     private static readonly string[] HookVariables = ["GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE"];
 
@@ -21,9 +18,11 @@ internal sealed class GitRepository : IDisposable
     private readonly GitBatch _ignores;
     private readonly DirectoryAnswers<List<GitEntry>> _index;
 
-    private GitRepository(string root)
+    /// <remarks>Use <see cref="GitSession.FindRepository"/>.</remarks>
+    public GitRepository(string root, GitSession session)
     {
         Root = root;
+        Session = session;
         _descriptions = new GitBatch(() => Start("cat-file", "--batch-check"), Failure);
         _contents = new GitBatch(() => Start("cat-file", "--batch"), Failure);
         _filters = new GitBatch(() => Start("check-attr", "--stdin", "-z", "filter"), Failure);
@@ -40,19 +39,10 @@ internal sealed class GitRepository : IDisposable
     /// <summary>The full path of the top of the work tree.</summary>
     public string Root { get; }
 
+    /// <summary>The session that has opened it, and that also opens its submodules.</summary>
+    public GitSession Session { get; }
+
     public bool IsShallow => Run("rev-parse", "--is-shallow-repository").Trim() == "true";
-
-    /// <summary>
-    /// Lets all callers share their repositories, with their answers and processes, until it is disposed. One command
-    /// is one session, because ConsulGen changes neither commits nor the index.
-    /// </summary>
-    public static IDisposable BeginSession() => CurrentSession.Value = new Session();
-
-    /// <summary>The innermost work tree that contains a path, which needn't exist. Null if there is none.</summary>
-    public static GitRepository? Find(string path) =>
-        LinkPolicy.WorkTreeOf(path) is { } root
-            ? CurrentSession.Value?.Repositories.GetOrAdd(root, _ => new(root)) ?? new(root)
-            : null;
 
     /// <summary>Returns a path as Git names it: from <see cref="Root"/>, which itself is <c>.</c>.</summary>
     public string Relative(string path) => LocalPath.GetRelativePath(Root, path).TrimEnd('/');
@@ -252,17 +242,6 @@ internal sealed class GitRepository : IDisposable
 
     private InputException Failure(string error) =>
         new($"Git can't read the repository {Root}: {error.Trim().Split('\n')[0]}");
-
-    private sealed class Session : IDisposable
-    {
-        public ConcurrentDictionary<string, GitRepository> Repositories { get; } = [];
-
-        public void Dispose()
-        {
-            foreach (var repository in Repositories.Values)
-                repository.Dispose();
-        }
-    }
 }
 
 /// <summary>An object of Git's database.</summary>

@@ -2,7 +2,7 @@ using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 /// <summary>The inventories that the bundles name, in the work tree and in the base revision.</summary>
 internal sealed class BundledInventories

@@ -1,7 +1,7 @@
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Notices a change of the team's Ansible inventory without a new export. The plan reads only the export, but a
@@ -15,7 +15,7 @@ internal static class StaleExports
         if (change is not { Old: not null, New: { Topology.Deploy.AnsibleInventory: { } setting } next })
             yield break;
         var inventory = change.InventoryPath;
-        var changed = AnsibleSources.Find(next, output)?.ListUnexported(git.CommitOf(inventory)) ?? [];
+        var changed = AnsibleSources.Find(next, output, git.Session)?.ListUnexported(git.CommitOf(inventory)) ?? [];
         if (changed.Count == 0)
             yield break;
 

@@ -2,7 +2,7 @@ using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 /// <summary>Reads what <c>plan --base</c> compares besides one inventory. It needs no password.</summary>
 /// <param name="output">The directory of the bundles.</param>
@@ -35,7 +35,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         var directory = Resolve(project, arguments.Directory);
         var old = change.Old?.Topology;
         var oldFiles = OpenOldSecrets(project, change);
-        var isCommitted = SecretsInGit.IsCommitted(directory, inventory);
+        var isCommitted = SecretsInGit.IsCommitted(directory, inventory, git.Session);
         foreach (var cluster in topology.RequiredSecrets.Clusters)
         {
             var oldCluster = old?.RequiredSecrets.Clusters.FirstOrDefault(c => Overlaps(c, cluster)) ?? cluster;
@@ -83,7 +83,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         return SecretsInGit.ListParents(inventory).FirstOrDefault(HasSecrets, ".");
 
         bool HasSecrets(string parent) =>
-            SecretsInGit.IsCommitted(Resolve(parent, directory), inventory)
+            SecretsInGit.IsCommitted(Resolve(parent, directory), inventory, git.Session)
             || OpenOldSecrets(parent, change)?.Paths.Any() is true;
     }
 

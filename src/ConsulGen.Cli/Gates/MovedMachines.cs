@@ -1,7 +1,7 @@
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Notices a machine that one change moves from one inventory to another. Each plan knows only its own inventory, and

@@ -2,36 +2,72 @@ using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 /// <summary>Does the work of <c>lint</c>, <c>build --check</c> and <c>plan</c> on the same compilations.</summary>
-/// <param name="git">Null without <c>--base</c>.</param>
-internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext context)
+internal sealed class Gate
 {
-    private readonly Baseline? _baseline = options.Baseline is { } path ? Baseline.Read(path) : null;
+    private readonly GateSettings _settings;
+    private readonly CliContext _context;
+    private readonly Baseline? _baseline;
+    private readonly ChangeReview _review;
 
-    /// <param name="patterns">Paths, which can have <c>*</c> and <c>?</c>.</param>
-    /// <exception cref="InputException">Git can't answer, or a file can't be read.</exception>
-    public List<InventoryResult> Run(List<string> patterns)
+    /// <summary>Null without <c>--base</c>.</summary>
+    private readonly GitRevision? _git;
+
+    public Gate(GateSettings settings, CliContext context)
     {
-        var changes = git is null
+        _settings = settings;
+        _context = context;
+        _baseline = settings.Baseline is { } path ? Baseline.Read(path) : null;
+        _git = settings.Base is { } revision ? new GitRevision(context.Git, revision, settings.Profile) : null;
+        _review = new ChangeReview(settings, _git);
+    }
+
+    /// <param name="patterns">Paths, which can have <c>*</c> and <c>?</c>. Empty for all inventories.</param>
+    /// <exception cref="InputException">Git can't answer, or a file can't be read.</exception>
+    public GateResult Run(List<string> patterns)
+    {
+        if (patterns.Count > 0)
+            return new GateResult([.. CheckAll(patterns)]);
+        var bundled = new BundledInventories(_settings.Output, _git);
+        var results = CheckAll(DefaultInventories.ListPatterns(_settings, _git, bundled, _context));
+        return new GateResult([.. results, .. bundled.ListSkipped(results)]);
+    }
+
+    public int ChooseExitCode(GateResult result)
+    {
+        if (result.Inventories.Any(inventory => inventory.IsUnreadable))
+            return ExitCode.Usage;
+        var findings = result.Inventories.SelectMany(inventory => inventory.CountedFindings);
+        if (result.Verdict == Verdict.Blocked || findings.Any(finding => finding.Severity >= _settings.FailOn))
+            return ExitCode.GateFails;
+        if (result.Inventories.Any(inventory => inventory.Problem?.Severity >= _settings.FailOn))
+            return ExitCode.GateFails;
+        var plans = result.Inventories.Select(inventory => inventory.Plan).OfType<ChangePlan>();
+        return _review.ChooseExitCode([.. plans]);
+    }
+
+    private List<InventoryResult> CheckAll(List<string> patterns)
+    {
+        var changes = _git is null
             ? ReadWorkTree(patterns)
-            : InventoryChange.FromGit(git, patterns, options.Output, context);
+            : InventoryChange.FromGit(_git, patterns, _settings.Output, _context);
         var current = changes.Where(c => c.New is not null).Select(c => new LoadedInventory(c.InventoryPath, c.New!));
-        if (!options.NoBundle)
+        if (_settings.ComparesBundles)
             InventoryLoader.RequireDistinctNames(current.DistinctBy(loaded => LinkPolicy.NameOf(loaded.Path)));
 
-        var skipped = git is null ? [] : new SkippedClusters(git, changes, options.Output).Find(patterns);
+        var skipped = _git is null ? [] : new SkippedClusters(_git, changes, _settings.Output).Find(patterns);
         var results = changes.Where(change => !SkippedClusters.IsAmong(change, skipped)).Select(Check).ToList();
         foreach (var (name, problem) in skipped)
-            results.Add(new InventoryResult(LocalPath.Join(options.Output, name), null) { Problem = problem });
+            results.Add(new InventoryResult(LocalPath.Join(_settings.Output, name), null) { Problem = problem });
         if (results.Count == 0)
             throw new InputException($"There is no inventory in {string.Join(", ", patterns)}.");
         return results;
     }
 
     /// <summary>Compares one inventory with its generated files and, with <c>--base</c>, its old version.</summary>
-    public InventoryResult Check(InventoryChange change)
+    private InventoryResult Check(InventoryChange change)
     {
         change = change with { New = ApplyBaseline(change.New) };
         var path = change.InventoryPath;
@@ -41,35 +77,22 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
             return new InventoryResult(path, change.New) { Problem = DescribeUnreadableBase(change.Old) };
 
         // The new bundle is rendered once, and compared with both the work tree and the old commit.
-        var committed = git is null ? null : new CommittedFiles(git, options.Output).FindBundle(change);
+        var committed = _review.FindBundle(change);
         var changedPaths = new ConcurrentQueue<string>();
         var problem = FindOutdated(change, file =>
         {
             if (committed?.Contains(file) is false)
                 changedPaths.Enqueue(file.Path);
         });
-        var plan = options.Base is null
+        var plan = _git is null
             ? null
-            : PlanCommand.CreatePlan(change, git, options, committed, options.NoBundle ? null : changedPaths);
+            : _review.CreatePlan(change, committed, _settings.ComparesBundles ? changedPaths : null);
         return new InventoryResult(path, change.New)
         {
             Problem = problem,
             Plan = plan,
             BaseFindings = change.Old?.Findings ?? [],
         };
-    }
-
-    public int ChooseExitCode(GateResult result)
-    {
-        if (result.Inventories.Any(inventory => inventory.IsUnreadable))
-            return ExitCode.Usage;
-        var findings = result.Inventories.SelectMany(inventory => inventory.CountedFindings);
-        if (result.Verdict == Verdict.Blocked || findings.Any(finding => finding.Severity >= options.FailOn))
-            return ExitCode.GateFails;
-        if (result.Inventories.Any(inventory => inventory.Problem?.Severity >= options.FailOn))
-            return ExitCode.GateFails;
-        var plans = result.Inventories.Select(inventory => inventory.Plan).OfType<ChangePlan>();
-        return PlanCommand.ChooseExitCode([.. plans], options);
     }
 
     private static GateProblem DescribeUnreadableBase(Compilation old) =>
@@ -85,7 +108,8 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
     private List<InventoryChange> ReadWorkTree(List<string> patterns)
     {
         var paths = patterns.SelectMany(pattern => PathPattern.Expand(pattern)).ToList();
-        var inventories = new InventoryLoader(paths, options.Profile, context) { Output = options.Output }.LoadAll();
+        var loader = new InventoryLoader(paths, _settings.Profile, _context) { Output = _settings.Output };
+        var inventories = loader.LoadAll();
         var all = inventories.ConvertAll(loaded => loaded.Inventory);
         return inventories.ConvertAll(file => new InventoryChange(file.Path, null, file.Inventory.CompareWith(all)));
     }
@@ -105,14 +129,16 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
         if (change.New is not { Topology: { } topology, HasErrors: false } inventory)
             return null;
         var secrets = new SecretsArguments(topology, change.InventoryPath);
-        var check = new GeneratedFilesCheck(secrets, options.Output, options.AllowDowngrade, context);
-        var bundle = options.NoBundle ? null : BundleLocation.Build(inventory, change.InventoryPath, options.Output);
+        var check = new GeneratedFilesCheck(secrets, _settings.Output, _settings.AllowsDowngrade, _context);
+        var bundle = _settings.ComparesBundles
+            ? BundleLocation.Build(inventory, change.InventoryPath, _settings.Output)
+            : null;
         var problem = check.FindOutdated(bundle, onFile);
-        if (problem?.Rule != GateRule.BundleOutdated || Directory.Exists(options.Output))
+        if (problem?.Rule != GateRule.BundleOutdated || Directory.Exists(_settings.Output))
             return problem;
         return problem with
         {
-            Message = $"There is no `{options.Output}`. If you don't commit bundles, use `--no-bundle`.",
+            Message = $"There is no `{_settings.Output}`. If you don't commit bundles, use `--no-bundle`.",
             Details = [],
         };
     }

@@ -3,7 +3,7 @@ using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Finds the inventories at any depth below <c>inventories</c>, in the work tree or in a commit. A subdirectory is one

@@ -2,7 +2,7 @@ using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Compares an inventory with its bundle and its committed secrets, for <c>build --check</c> and <c>check</c>.
@@ -33,7 +33,7 @@ internal sealed class GeneratedFilesCheck(
         LinkPolicy.Check(output);
         context.Progress.Begin("Comparing file");
         var checkingSecrets = Task.Run(CheckSecrets);
-        var writer = new BundleWriter(output, file =>
+        var writer = new BundleWriter(output, context.Git, file =>
         {
             context.Progress.Count();
             onFile?.Invoke(file);
@@ -52,7 +52,7 @@ internal sealed class GeneratedFilesCheck(
     public GateProblem? FindOutdatedBundle(Bundle bundle)
     {
         LinkPolicy.Check(output);
-        var changes = new BundleWriter(output).Compare(bundle);
+        var changes = new BundleWriter(output, context.Git).Compare(bundle);
         return changes.IsUpToDate ? null : Describe(changes);
     }
 
@@ -63,13 +63,14 @@ internal sealed class GeneratedFilesCheck(
 
     private GateProblem? CheckSecrets()
     {
-        if (SecretLeaks.FindLeak(secrets, output, context) is var (message, advice))
+        if (new SecretLeaks(context).FindLeak(secrets, output) is var (message, advice))
             return new(GateRule.SecretsInPlainText, message, advice);
-        if (!SecretsInGit.IsCommitted(secrets.Directory, secrets.Inventory))
+        if (!SecretsInGit.IsCommitted(secrets.Directory, secrets.Inventory, context.Git))
             return null;
-        SecretsInGit.CheckLinks(secrets.Directory, secrets.Inventory);
+        SecretsInGit.CheckLinks(secrets.Directory, secrets.Inventory, context.Git);
         var directory = new LocalDirectory(secrets.Directory);
-        var problems = SecretsChecker.CheckAgainstInventory(secrets.Topology, directory, secrets.KeepsUnused);
+        var keepsUnused = secrets.KeepsUnused(context.Git);
+        var problems = SecretsChecker.CheckAgainstInventory(secrets.Topology, directory, keepsUnused);
         if (problems.Count == 0)
             return null;
         return new(GateRule.SecretsOutdated, $"{secrets.Directory} is out of date.", "Run:")
@@ -108,11 +109,11 @@ internal sealed class GeneratedFilesCheck(
     }
 
     /// <summary>Describes each pattern that keeps one of the files out of Git, with its position.</summary>
-    private static List<string> DescribeIgnorePatterns(List<string> paths)
+    private List<string> DescribeIgnorePatterns(List<string> paths)
     {
         try
         {
-            var matches = paths.Count == 0 ? null : GitRepository.Find(paths[0])?.FindIgnored(paths);
+            var matches = paths.Count == 0 ? null : context.Git.FindRepository(paths[0])?.FindIgnored(paths);
             return [.. (matches ?? []).Select(m => $"the pattern `{m.Pattern}` at `{m.Position}`").Distinct()];
         }
         catch (InputException)

@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using ConsulGen.Core.Inventories;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 /// <summary>Finds the clusters that have left the inventories of a CI job, although nobody has retired them.</summary>
 /// <param name="changes">The job's inventories, including the deleted ones.</param>

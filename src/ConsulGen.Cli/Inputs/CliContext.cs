@@ -2,7 +2,7 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 
-/// <summary>The streams of a command. Tests replace them.</summary>
+/// <summary>What a command uses of its surroundings: streams, the clock, variables and Git.</summary>
 internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Error)
 {
     /// <summary>Whether to color findings with <c>--color auto</c>.</summary>
@@ -21,6 +21,9 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     public string TerminalType { get; init; } = "";
 
     public bool IsQuiet { get; init; }
+
+    /// <summary>Starts no process until it is used. Whoever runs a command sets a new one, and disposes it.</summary>
+    public GitSession Git { get; init; } = new();
 
     /// <summary>
     /// A file such as a baseline, which is not part of the inventory even if it is in the same directory.
