@@ -1,4 +1,3 @@
-using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
@@ -6,15 +5,16 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Compiler;
 
-/// <summary>The result of <see cref="InventoryCompiler.Compile"/>: findings, and what the inventory means.</summary>
-public sealed record Compilation
+/// <summary>
+/// A result of <see cref="InventoryCompiler"/>. Each kind has the files that were read, and their findings.
+/// </summary>
+public closed record Compilation
 {
-    private readonly InventoryFiles _input;
     private readonly Lazy<Dictionary<SourceText, HashSet<int>>> _anchoredLines;
 
-    internal Compilation(InventoryFiles input, CompileOptions options, ImmutableArray<SourceText> bases)
+    private protected Compilation(InventoryFiles input, CompileOptions options, ImmutableArray<SourceText> bases)
     {
-        _input = input;
+        Input = input;
         Options = options;
         LintSettings = new LintSettings(options.Profile);
         Sources = [.. input.Sources];
@@ -44,54 +44,17 @@ public sealed record Compilation
     /// <summary>The errors and warnings that the inventory ignores or lowers, with their original severity.</summary>
     public ImmutableArray<Finding> Suppressed { get; internal init; } = [];
 
-    /// <summary>Whether it is the cluster's record of an inventory, from <see cref="CompileDeployed"/>.</summary>
-    public bool IsDeployedSource { get; private init; }
-
-    /// <summary>What the author wrote, or null if the input isn't valid YAML or is too large.</summary>
-    public Inventory? Inventory { get; internal init; }
-
-    /// <summary>The resolved hosts and datacenters, or null if there is no <see cref="Inventory"/>.</summary>
-    public Topology? Topology { get; internal init; }
-
     /// <summary>The positions of secrets in the inventory. Reports don't show their text.</summary>
     public IReadOnlySet<SourceSpan> SecretSpans => Secrets?.Spans ?? ImmutableHashSet<SourceSpan>.Empty;
 
-    /// <summary>
-    /// Whether the input is agents' own files, which can have secrets outside <see cref="SecretSpans"/> too.
-    /// </summary>
-    public bool FromAgentFiles { get; internal init; }
-
-    /// <summary>The inventory as a deployment records it, or null if there is no <see cref="Inventory"/>.</summary>
-    public InventorySource? Source { get; internal init; }
-
-    /// <summary>The new content of the files of <c>hosts_from</c>. Empty unless the hosts were exported.</summary>
-    public ImmutableArray<SourceText> HostExports { get; internal init; } = [];
-
-    /// <summary>The files of <c>hosts_from</c> that are exports of <c>deploy.ansible_inventory</c>.</summary>
-    public ImmutableArray<string> AnsibleExports { get; internal init; } = [];
-
     public bool HasErrors => Findings.Any(f => f.Severity == Severity.Error);
-
-    /// <summary>
-    /// Whether the inventory lacks hosts or definitions, as a base can. It is false if the hosts are missing only
-    /// because their export is broken.
-    /// </summary>
-    public bool IsIncomplete
-    {
-        get
-        {
-            if (Inventory is null || Findings.Any(f => f.Rule == HostsFrom.Rule))
-                return false;
-            if (Inventory.Datacenters.All(d => d.Hosts.IsEmpty))
-                return true;
-            return !Inventory.HasName && Findings.Any(f => LintSettings.Rules[f.Rule].ReportsUndefined);
-        }
-    }
 
     /// <summary>The bases, and then the other sources.</summary>
     public ImmutableArray<SourceText> YamlFiles { get; }
 
     internal SecretFinder? Secrets { get; init; }
+
+    private protected InventoryFiles Input { get; }
 
     /// <summary>Whether a position is on a line of a YAML anchor's value. The inventory must be valid YAML.</summary>
     public bool IsInAnchor(SourceSpan span) =>
@@ -102,25 +65,12 @@ public sealed record Compilation
     public Compilation Edit(Func<SourceText, SourceText> edit)
     {
         var changed = Files.Select(edit).Except(Files).ToList();
-        return InventoryCompiler.Compile(_input.Replace(changed));
+        return InventoryCompiler.Compile(Input.Replace(changed));
     }
 
     /// <summary>Adds findings for the agents that other clusters' inventories define too.</summary>
     /// <param name="inventories">All that are checked together. They can include this one, and its bases.</param>
-    public Compilation CompareWith(IEnumerable<Compilation> inventories)
-    {
-        if (Topology is null || FromAgentFiles)
-            return this;
-        var others = inventories
-            .Where(other => !other.FromAgentFiles && !Extends(other) && !other.Extends(this))
-            .Select(other => other.Topology)
-            .OfType<Topology>()
-            .Where(other => other.Name != Topology.Name && InventoryOverlap.Concerns(Topology, other))
-            .ToList();
-        return others.Count == 0 ? this : InventoryCompiler.Compile(_input, Options with { OtherClusters = others });
-    }
-
-    private bool Extends(Compilation other) => Bases.Any(file => other.Sources.Any(file.IsSameFile));
+    public virtual Compilation CompareWith(IEnumerable<Compilation> inventories) => this;
 
     /// <summary>
     /// This inventory as the old side of a change. Errors that an earlier ConsulGen didn't have count as suppressed,
@@ -136,34 +86,28 @@ public sealed record Compilation
 
     /// <summary>Replaces secrets in a text that contains values of the inventory.</summary>
     public string WithoutSecrets(string text) => Secrets?.Hide(text) ?? text;
+}
 
-    /// <summary>Creates the bundle, or returns null if there are errors.</summary>
-    /// <param name="deploy">Null for only the generated files, without the programs that install them.</param>
-    /// <param name="vendor">Adds the engine and what it reads, also without <c>deploy.vendor</c>.</param>
-    /// <param name="output">The <see cref="Topology.OutputPath"/> for the README. Null for the usual one.</param>
-    public Bundle? Build(IDeployEmitter? deploy = null, bool vendor = false, string? output = null) =>
-        Topology is null || HasErrors ? null : BundleBuilder.Build(Topology.WithOutput(output), deploy, Source, vendor);
+/// <summary>An input that isn't valid YAML, HCL or JSON, or that is too large. It has only findings.</summary>
+public sealed record UnreadableInput : Compilation
+{
+    internal UnreadableInput(InventoryFiles input, CompileOptions options, ImmutableArray<SourceText> bases)
+        : base(input, options, bases) { }
+}
 
-    /// <summary>Resolves the <c>deploy/source.json</c> of an earlier deployment. Null if it can't be read.</summary>
-    /// <remarks>
-    /// It is only linted if this inventory has a finding that could be new. Errors of <c>lint</c> count as suppressed,
-    /// because the source lacks the comments that suppress them.
-    /// </remarks>
-    public Compilation? CompileDeployed(string source)
-    {
-        if (Source?.ParseEarlier(source) is not var (inventory, reader))
-            return null;
-        var input = new InventoryFiles([inventory], Topology!.Name, reader);
-        var deployed = InventoryCompiler.Compile(input, new CompileOptions { Lint = false });
-        if (deployed.Topology is null)
-            return null;
+/// <summary>An input whose hosts are known, although it can have errors.</summary>
+public closed record ResolvedInput : Compilation
+{
+    private protected ResolvedInput(Compilation files)
+        : base(files) { }
 
-        // Lint the deployed inventory only if there are findings to compare with its own.
-        var linted = Findings.Any(IsWarning) || !Suppressed.IsEmpty ? InventoryCompiler.Compile(input) : deployed;
-        var findings = deployed.Findings.RemoveAll(IsWarning).AddRange(linted.Findings.Where(IsWarning));
-        var suppressed = linted.Suppressed.AddRange(linted.Findings.Where(f => f.Severity == Severity.Error));
-        return deployed with { Findings = findings, Suppressed = suppressed, IsDeployedSource = true };
+    /// <summary>The resolved hosts and datacenters.</summary>
+    public required Topology Topology { get; init; }
+}
 
-        static bool IsWarning(Finding finding) => finding.Severity == Severity.Warning;
-    }
+/// <summary>Agents' own files. They can have secrets outside <see cref="Compilation.SecretSpans"/> too.</summary>
+public sealed record CompiledAgentFiles : ResolvedInput
+{
+    internal CompiledAgentFiles(Compilation files)
+        : base(files) { }
 }

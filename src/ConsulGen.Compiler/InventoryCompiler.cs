@@ -16,7 +16,7 @@ public static class InventoryCompiler
     /// Runs all stages. Each continues with what the one before could read, so that one run reports all problems.
     /// Mistakes in the input are findings, and never exceptions.
     /// </summary>
-    /// <returns>The findings, and the topology unless the input isn't valid YAML or is too large.</returns>
+    /// <returns>A <see cref="CompiledInventory"/>, or an <see cref="UnreadableInput"/>.</returns>
     public static Compilation Compile(InventoryFiles input, CompileOptions? options = null)
     {
         options ??= new CompileOptions();
@@ -26,7 +26,7 @@ public static class InventoryCompiler
         // 1. Parse the YAML, and merge it with its bases.
         var document = new InventoryDocument(files, findings);
         var root = document.Read(input.Sources);
-        var parsed = new Compilation(input, options, [.. document.Bases]);
+        var parsed = new UnreadableInput(input, options, [.. document.Bases]);
         if (root is null)
             return Abort(parsed, findings);
 
@@ -70,7 +70,7 @@ public static class InventoryCompiler
 
         var suppressed = Linter.FindSuppressed(findings, settings, suppressions);
         parsed = parsed with { LintSettings = settings };
-        return parsed with
+        return new CompiledInventory(parsed)
         {
             Findings = [.. PrepareForDisplay(reported, parsed, secrets)],
             Suppressed = [.. PrepareForDisplay(suppressed, parsed, secrets)],
@@ -97,7 +97,7 @@ public static class InventoryCompiler
     )
     {
         var input = new InventoryFiles([.. files], "agents");
-        var parsed = new Compilation(input, new CompileOptions { Profile = profile }, []) { FromAgentFiles = true };
+        var parsed = new UnreadableInput(input, new CompileOptions { Profile = profile }, []);
         if (root is null)
             return Abort(parsed, findings, select);
         var inventory = ReadInventory(root, input, findings);
@@ -111,7 +111,7 @@ public static class InventoryCompiler
         var reported = Linter
             .Finish(findings, LintSettings.ForAgentFiles(profile), Suppressions.FromAgentFiles(files, findings), select)
             .Select(f => HideSecrets(f, secrets) with { Fix = null });
-        return parsed with { Findings = [.. reported], Inventory = inventory, Topology = topology, Secrets = secrets };
+        return new CompiledAgentFiles(parsed) { Findings = [.. reported], Topology = topology, Secrets = secrets };
     }
 
     /// <summary>Loads the tables that <see cref="Compile"/> would load on first use. Thread-safe.</summary>

@@ -8,8 +8,8 @@ internal static class NewWarnings
 {
     /// <param name="risks">A known bug that one of them reports isn't repeated.</param>
     public static ImmutableArray<Finding> Find(
-        Compilation? old,
-        Compilation next,
+        CompiledInventory? old,
+        CompiledInventory next,
         List<Risk> risks,
         TopologyChange change
     )
@@ -30,7 +30,7 @@ internal static class NewWarnings
         foreach (var warning in warnings)
         {
             if (IsKnownBug(warning))
-                added.AddRange(ListNewBugs(warning, old?.Topology, next.Topology!, risks));
+                added.AddRange(ListNewBugs(warning, old?.Topology, next.Topology, risks));
             else if (unseen.Contains(warning) || spread.Contains(warning.Span))
                 added.Add(warning);
         }

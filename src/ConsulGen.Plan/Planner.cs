@@ -13,26 +13,41 @@ public static class Planner
     /// </summary>
     /// <param name="old">Null for a first start.</param>
     /// <returns>Null if one of the inventories isn't valid YAML.</returns>
-    public static ChangePlan? CreatePlan(Compilation? old, Compilation next, PlanSettings? settings = null)
+    public static ChangePlan? CreatePlan(Compilation? old, Compilation next, PlanSettings? settings = null) =>
+        (old?.AsOldVersion(), next) switch
+        {
+            (null, CompiledInventory first) => Plan(null, first, settings ?? new()),
+            (CompiledInventory before, CompiledInventory after) => Plan(before, after, settings ?? new()),
+            _ => null,
+        };
+
+    /// <summary>The plan for a deleted inventory. Null if it wasn't valid YAML.</summary>
+    public static ChangePlan? CreateForDeletion(Compilation old) =>
+        old is not CompiledInventory { Topology: var topology }
+            ? null
+            : new ChangePlan(TopologyDifference.Compare(topology, topology, withFiles: false), [])
+            {
+                IsDeletion = true,
+                After = ["Stop its agents, and delete their files and secrets. Nothing deploys or removes them now."],
+            };
+
+    private static ChangePlan Plan(CompiledInventory? old, CompiledInventory next, PlanSettings settings)
     {
-        if (old is { Topology: null } || next.Topology is not { } topology)
-            return null;
-        settings ??= new PlanSettings();
-        old = old?.AsOldVersion();
+        var topology = next.Topology;
         // After such an error, the topology has substitutes for the values that couldn't be read.
         var errors = next.Findings.RemoveAll(finding => finding.Severity != Severity.Error);
         if (errors.Any(error => next.LintSettings.Rules[error.Rule] is not (LintRule or CustomRule)))
-            return new(new TopologyChange(old?.Topology ?? topology, topology, [], []), []) { Errors = errors };
+            return new(new TopologyChange(old?.Topology ?? topology, topology, HostChanges.None), []) { Errors = errors };
 
         // 1. Pair the things of both inventories, and list their differences.
         var canBuild = old?.HasErrors is not true && !next.HasErrors && !settings.Others.Values.Any(c => c.HasErrors);
         var comparingBundle = settings.CommittedBundle is { } committed && old is not null && !next.HasErrors
             ? Task.Run(() => new BundleDifference(committed, old, next, settings.DeployEmitter, settings.ChangedPaths))
             : null;
-        var approval = Task.Run(() => ComputeApproval(old?.Source, next.Source!));
-        var (change, objects) = Compare(old, topology, settings, canBuild);
+        var approval = Task.Run(() => ComputeApproval(old?.Source, next.Source));
+        var change = Compare(old, topology, settings, canBuild, comparingBundle);
         var bundle = comparingBundle?.GetAwaiter().GetResult();
-        change = bundle?.AddTo(change) ?? change;
+        var objects = change.Objects;
 
         // 2. Order the deployment. The order of a takeover depends on what the hosts run today.
         var stages = next.HasErrors || change.IsTakeover ? [] : Schedule.Create(change, objects);
@@ -57,10 +72,9 @@ public static class Planner
             Changes = ChangeList.Create(change, objects, text, settings.Hosts, notChecked),
             Unchecked = notChecked,
         };
-        var isReview = old is { IsDeployedSource: false } && canBuild;
-        if (isReview && !plan.HasChanges)
+        if (old is not (null or DeployedInventory) && canBuild && !plan.HasChanges)
         {
-            var files = BundleDifference.CompareClusterFiles(old!, next, settings.DeployEmitter);
+            var files = BundleDifference.CompareClusterFiles(old, next, settings.DeployEmitter);
             unexplained.AddRange(new UnexplainedChanges(change, text).ForFiles(files.FindAll(f => !f.IsForEngine)));
             plan = plan with { Unchecked = [.. unexplained], Changes = [.. ChangeList.ForVendored(files)] };
         }
@@ -83,49 +97,37 @@ public static class Planner
         };
     }
 
-    /// <summary>The plan for a deleted inventory. Null if it wasn't valid YAML.</summary>
-    public static ChangePlan? CreateForDeletion(Compilation old) =>
-        old.Topology is not { } topology
-            ? null
-            : new ChangePlan(TopologyDifference.Compare(topology, topology, withFiles: false), [])
-            {
-                IsDeletion = true,
-                After = ["Stop its agents, and delete their files and secrets. Nothing deploys or removes them now."],
-            };
-
     private static string? ComputeApproval(InventorySource? old, InventorySource next) =>
         old is null || old == next || old.Text == next.Text ? null : next.ComputeApproval(old.Text);
 
-    private static (TopologyChange Change, ClusterObjects Objects) Compare(
-        Compilation? old,
+    /// <param name="bundle">Runs while the hosts are compared. Null without a committed bundle.</param>
+    private static TopologyChange Compare(
+        CompiledInventory? old,
         Topology next,
         PlanSettings settings,
-        bool canBuild
+        bool canBuild,
+        Task<BundleDifference>? bundle
     )
     {
-        var change = TopologyDifference.Compare(old?.Topology ?? new(next.Name, []), next, canBuild) with
+        var before = old?.Topology ?? new(next.Name, []);
+        var replacements = settings.Others.ToImmutableDictionary(
+            other => other.Key,
+            other => TopologyDifference.Compare(other.Value.Topology, next, canBuild)
+        );
+        var hosts = TopologyDifference.CompareHosts(before, next, canBuild).ReplaceDatacenters(replacements);
+        return new TopologyChange(before, next, bundle?.GetAwaiter().GetResult().AddTo(hosts) ?? hosts)
         {
-            OldName = old is { Inventory.HasName: true } || settings.IsSameFile ? old?.Topology?.Name : null,
+            HasFiles = canBuild,
+            Replacements = replacements,
+            OldName = old is { Inventory.HasName: true } || settings.IsSameFile ? old?.Topology.Name : null,
             Secrets = settings.Secrets,
             Today = settings.Today is { } today ? DateTime.Parse(today, CultureInfo.InvariantCulture) : null,
         };
-        foreach (var (name, running) in settings.Others)
-            change = change.ReplaceDatacenter(name, TopologyDifference.Compare(running.Topology!, next, canBuild));
-        var objects = new ClusterObjects(change);
-        change = change with { Pairs = new Pairs(change) };
-        IEnumerable<Difference> differences =
-        [
-            .. new HostDifferences(change).List(),
-            .. ServiceDifferences.List(change),
-            .. new ClusterDifferences(change, objects).List(),
-        ];
-        change = change with { Differences = [.. differences] };
-        return (change, objects);
     }
 
     private static (ImmutableArray<Risk> Remaining, ImmutableArray<AcceptedRisk> Accepted) Judge(
-        Compilation? old,
-        Compilation next,
+        CompiledInventory? old,
+        CompiledInventory next,
         TopologyChange change,
         ImmutableArray<Stage> stages,
         PlanSettings settings,
@@ -134,10 +136,10 @@ public static class Planner
     {
         ImmutableArray<RiskAcceptance> acceptances =
         [
-            .. next.Inventory?.Risks ?? [],
+            .. next.Inventory.Risks,
             .. settings.AcceptedRisks.Select(risk => new RiskAcceptance(risk, [], "--accept", null)),
         ];
-        var earlier = old?.Inventory?.Risks ?? [];
+        var earlier = old?.Inventory.Risks ?? [];
         var found = FindRisks(settings, writer, (rule, report) => rule.Check(change, report));
         var risks = AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
         // The order of a blocked change would only repeat its errors.
@@ -146,7 +148,7 @@ public static class Planner
 
         found.AddRange(FindRisks(settings, writer, (rule, report) => rule.Check(change, stages, report)));
         // A cluster can be several changes behind, so only a review knows which change an acceptance is for.
-        if (old is { IsDeployedSource: false })
+        if (old is not (null or DeployedInventory))
             found.AddRange(new AcceptanceUnused().Find(change, [.. found]));
         return AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
     }
@@ -164,7 +166,7 @@ public static class Planner
         return [.. found.SelectMany(risks => risks)];
     }
 
-    /// <summary>Turns what a rule reports into a risk without secrets, whose help starts with a likely slip.</summary>
+    /// <summary>Turns a rule's report into a risk. It hides secrets, and suggests `+` for a replaced list.</summary>
     private sealed class RiskWriter(ValueText text, ReplacedLists replaced)
     {
         public RiskRule.Report ReportTo(List<Risk> risks, RiskRule rule) =>
@@ -209,7 +211,7 @@ public sealed record PlanSettings
     public IReadOnlySet<string>? Hosts { get; init; }
 
     /// <summary>What datacenters run instead of the old inventory, after runs with <c>--datacenter</c>.</summary>
-    public Dictionary<string, Compilation> Others { get; init; } = [];
+    public Dictionary<string, CompiledInventory> Others { get; init; } = [];
 
     /// <summary>Null if the old inventory has no bundle in Git.</summary>
     public ICommittedBundle? CommittedBundle { get; init; }

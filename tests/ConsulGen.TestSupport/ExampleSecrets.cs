@@ -27,7 +27,7 @@ internal static class ExampleSecrets
             indexes.Add(SecretIndex.TryParse(File.ReadAllText(scratch["keys/index.json"])));
         }
 
-        var cluster = next.Topology!.RequiredSecrets.Clusters.Single();
+        var cluster = next.Topology.RequiredSecrets.Clusters.Single();
         var removed = ListComments(yaml, "# An earlier commit has removed ");
         var change = new SecretsChange(cluster, "index.json", indexes[oldSteps.Count - 1], indexes[newSteps.Count - 1])
         {

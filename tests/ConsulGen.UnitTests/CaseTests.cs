@@ -151,7 +151,7 @@ public class CaseTests
     [MemberData(nameof(DiagramCases))]
     public Task the_diagram_shows_this(string name)
     {
-        var topology = Inputs.Compile(Cases.Inventory("diagram", name)).Topology!;
+        var topology = Inputs.Compile(Cases.Inventory("diagram", name)).Topology;
         return Snapshot.Check(TopologyDiagram.Draw(topology), "diagram/" + name, "mmd");
     }
 

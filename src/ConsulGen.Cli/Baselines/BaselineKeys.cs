@@ -25,7 +25,7 @@ internal sealed partial class BaselineKeys(string baselinePath)
     {
         if (span.Source is not { } file)
             return "";
-        if (compilation.FromAgentFiles || !compilation.YamlFiles.Contains(file))
+        if (compilation is not CompiledInventory || !compilation.YamlFiles.Contains(file))
             return KeyOfLine().Match(file.Line(span.Line)).Groups["key"].Value;
         // A range of hosts stays the same key when it grows.
         var keys = _keyPaths.GetOrAdd(file, _ => new YamlKeyPaths(file)).Find(span);

@@ -22,7 +22,7 @@ internal sealed partial class MessageMatcher(Dictionary<string, int> left, Basel
 
     private Compilation RemoveReworded(Compilation compilation)
     {
-        var hosts = (compilation.Topology?.Hosts.Select(host => host.Name) ?? []).ToHashSet();
+        var hosts = ((compilation as ResolvedInput)?.Topology.Hosts ?? []).Select(host => host.Name).ToHashSet();
         var entries = new Dictionary<string, List<(string Text, HashSet<string> Names)>>();
         return compilation with { Findings = compilation.Findings.RemoveAll(ConsumeReworded) };
 

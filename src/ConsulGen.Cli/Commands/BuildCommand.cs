@@ -56,10 +56,12 @@ internal static class BuildCommand
         if (code != ExitCode.Ok)
             return code;
         // With --fail-on above error, the inventory can still have errors.
-        if (BundleLocation.Build(compilation, path, options.Output) is not { } bundle)
+        if (compilation is not CompiledInventory inventory)
+            return ExitCode.Usage;
+        if (BundleLocation.Build(inventory, path, options.Output) is not { } bundle)
             return ExitCode.GateFails;
 
-        var secrets = new SecretsArguments(compilation.Topology!, path);
+        var secrets = new SecretsArguments(inventory.Topology, path);
         if (!options.Force)
             secrets.RequireOwnBundle(options.Output, context);
         return options.Check ? Check(secrets, bundle, options, context) : Write(bundle, options, context);

@@ -142,7 +142,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         root = ClusterInventory.IgnoreRules(root, "only to read the cluster", f => f.Severity == Severity.Error);
         File.WriteAllText(draft, YamlWriter.Write(root));
         var compilation = InventoryCompiler.Compile(InventoryInput.Read(draft, context));
-        if (compilation.Topology is { } topology)
+        if (compilation is CompiledInventory { Topology: var topology })
             TakeOverSecrets(topology, Path.Join(directory, "hosts"), secrets);
         if (compilation.HasErrors)
             return null;
@@ -184,11 +184,11 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         var earlier = File.Exists(options.Output)
             ? InventoryCompiler.Compile(InventoryInput.Read(options.Output, context), new() { Lint = false })
             : null;
-        if (earlier is { Topology: null } && options.Kv.Any())
+        if (earlier is UnreadableInput && options.Kv.Any())
             throw new DeployException($"Can't read which keys {options.Output} has.", "Fix it, or delete it.");
         return new LiveObjects(read, NameDirectory())
         {
-            EarlierKeys = earlier?.Topology?.KvPairs ?? [],
+            EarlierKeys = (earlier as CompiledInventory)?.Topology.KvPairs ?? [],
             Secrets = new SecretGuess(secrets.Concat(own.OfType<string>())),
             SkipsValues = options.NamesOnly,
         };

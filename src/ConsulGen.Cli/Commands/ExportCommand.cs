@@ -41,12 +41,12 @@ internal static class ExportCommand
 {
     public static int Run(ExportOptions options, CliContext context)
     {
-        var inventory = InventoryCompiler.Compile(InventoryInput.Read(options.Inventory, context));
-        if (inventory.Topology is not { } topology || inventory.HasErrors)
+        var compilation = InventoryCompiler.Compile(InventoryInput.Read(options.Inventory, context));
+        if (compilation is not CompiledInventory { Topology: var topology, HasErrors: false } inventory)
         {
-            new TextFormat(context.UseColor(ColorMode.Auto)).Write([inventory], context.Out);
+            new TextFormat(context.UseColor(ColorMode.Auto)).Write([compilation], context.Out);
             context.Note("The inventory has errors. Nothing was written.");
-            return inventory.Topology is null ? ExitCode.Usage : ExitCode.GateFails;
+            return compilation is UnreadableInput ? ExitCode.Usage : ExitCode.GateFails;
         }
 
         VersionPin.Check(LocalPath.Join(options.Bundles, topology.Name), options.AllowDowngrade);
@@ -113,7 +113,7 @@ internal static class ExportCommand
     /// <summary>Makes sure that the hosts get the files that were reviewed. Returns false without a bundle.</summary>
     /// <exception cref="DeployException">The bundle is out of date.</exception>
     private static bool CompareWithBundle(
-        Compilation inventory,
+        CompiledInventory inventory,
         SecretsArguments secrets,
         ExportOptions options,
         CliContext context

@@ -154,7 +154,7 @@ internal static class ImportCommand
         var canBuild = compilation.Findings.All(f =>
             f.Rule == TodoComments.Rule || compilation.LintSettings.Rules[f.Rule].IsConfigurable
         );
-        if (compilation.Topology is not { } topology || !canBuild)
+        if (compilation is not CompiledInventory { Topology: var topology } || !canBuild)
         {
             new TextFormat(color: false).Write([compilation], context.Out);
             return ExitCode.Usage;

@@ -99,7 +99,7 @@ internal static class InitCommand
         var input = InventoryFiles.FromText(path, text);
         var inventory = InventoryCompiler.Compile(input, new CompileOptions { ExportHosts = _ => export });
 
-        Write([.. inventory.HostExports, .. inventory.Sources]);
+        Write([.. (inventory as CompiledInventory)?.HostExports ?? [], .. inventory.Sources]);
         foreach (var note in starter.Notes)
             context.Note(note);
         NoteCreated(path, starter.Version, context);

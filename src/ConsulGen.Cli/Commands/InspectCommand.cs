@@ -34,7 +34,7 @@ internal static class InspectCommand
         // Skip the lint rules. They don't change the output, and for 10,000 hosts they take half of the time.
         var input = InventoryInput.Read(path, context);
         var compilation = InventoryCompiler.Compile(input, new CompileOptions { Lint = false });
-        if (compilation.Topology is not { } topology)
+        if (compilation is not CompiledInventory { Topology: var topology })
         {
             new TextFormat(color: false).Write([compilation], context.Out);
             return ExitCode.Usage;

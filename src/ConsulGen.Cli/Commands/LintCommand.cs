@@ -66,7 +66,7 @@ internal static class LintCommand
         var compilations = FindingReport.RemoveRepeated(inventories.Select(i => i.CompareWith(inventories)));
 
         // A baseline can't hide that an inventory can't be read.
-        if (!isComplete || options.Baseline is null || compilations.Any(c => c.Topology is null))
+        if (!isComplete || options.Baseline is null || compilations.Any(c => c is UnreadableInput))
         {
             var code = FindingReport.Write(compilations, format, options, context);
             if (isComplete)
@@ -155,9 +155,9 @@ internal static class LintCommand
         string problems = "problems"
     )
     {
-        if (compilations.Any(c => c.Topology is null || !c.Findings.IsEmpty))
+        if (compilations.Any(c => c is UnreadableInput || !c.Findings.IsEmpty))
             return;
-        var hosts = compilations.SelectMany(c => c.Topology!.Hosts);
+        var hosts = compilations.OfType<ResolvedInput>().SelectMany(c => c.Topology.Hosts);
         context.Note($"OK: {Topology.DescribeCount(hosts)}, no {problems}.");
     }
 

@@ -113,7 +113,7 @@ internal static class PlanCommand
         if (plan is null)
         {
             // A comment must not show the text of an inventory as Markdown.
-            var unreadable = new[] { pair.Old, pair.New }.OfType<Compilation>().Where(c => c.Topology is null);
+            var unreadable = new[] { pair.Old, pair.New }.OfType<UnreadableInput>();
             new TextFormat(color).Write([.. unreadable], options.Format == "text" ? output : context.Error);
             if (options.Format == "markdown")
                 output.WriteLine("## ⛔ The old or the new inventory can't be read. The job's log says why.");

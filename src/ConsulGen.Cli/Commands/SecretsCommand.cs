@@ -72,13 +72,13 @@ internal static class SecretsCommand
         var renewBefore = ParseRenewBefore(options);
         CheckOptions(options);
         var compilation = InventoryCompiler.Compile(InventoryInput.Read(options.Inventory, context));
-        if (compilation.Topology is not { } topology || compilation.HasErrors)
+        if (compilation is not CompiledInventory { Topology: var topology, HasErrors: false })
         {
             context.Error.WriteLine(
                 "consulgen: The inventory has errors. To see them, run: "
                     + Shell.Line("consulgen", "lint", options.Inventory)
             );
-            return compilation.Topology is null ? ExitCode.Usage : ExitCode.GateFails;
+            return compilation is UnreadableInput ? ExitCode.Usage : ExitCode.GateFails;
         }
 
         // Here, --output names the secrets directory, so the bundle can only be found in its default place.

@@ -48,12 +48,14 @@ internal static class TransitionCommand
                     + Suggestion.DescribeChoices(options.Kind, [.. TransitionCatalog.All.Select(t => t.Name)])
             );
 
-        var (old, next) = InventoryPair.Compile(options.Old, options.New, context);
-        if (old.Topology is null || next.Topology is null || next.HasErrors)
+        var pair = InventoryPair.Compile(options.Old, options.New, context);
+        if (pair is not (CompiledInventory old, CompiledInventory { HasErrors: false } next))
         {
-            var broken = new[] { old, next }.Where(c => c.Topology is null || (c == next && c.HasErrors)).ToList();
+            List<Compilation> broken = pair.Old is UnreadableInput ? [pair.Old] : [];
+            if (pair.New.HasErrors)
+                broken.Add(pair.New);
             new TextFormat(context.UseColor(ColorMode.Auto)).Write(broken, context.Out);
-            return broken.Exists(c => c.Topology is null) ? ExitCode.Usage : ExitCode.GateFails;
+            return broken.Exists(c => c is UnreadableInput) ? ExitCode.Usage : ExitCode.GateFails;
         }
 
         var outcome = transition.Phases(old, next);

@@ -11,12 +11,12 @@ internal sealed class AnsibleSources
 {
     public static readonly ImmutableArray<string> VariableDirectories = ["group_vars", "host_vars"];
 
-    private readonly Compilation _inventory;
+    private readonly CompiledInventory _inventory;
     private readonly string _output;
     private readonly List<string> _paths;
     private readonly GitSession _git;
 
-    private AnsibleSources(Compilation inventory, string ansibleInventory, string output, GitSession git)
+    private AnsibleSources(CompiledInventory inventory, string ansibleInventory, string output, GitSession git)
     {
         _inventory = inventory;
         _output = output;
@@ -28,7 +28,7 @@ internal sealed class AnsibleSources
 
     /// <param name="output">The directory of the bundles.</param>
     /// <returns>Null if no hosts are exported from <c>deploy.ansible_inventory</c>.</returns>
-    public static AnsibleSources? Find(Compilation inventory, string output, GitSession git) =>
+    public static AnsibleSources? Find(CompiledInventory inventory, string output, GitSession git) =>
         inventory is { Topology.Deploy.AnsibleInventory: { } setting, AnsibleExports.IsEmpty: false }
             ? new AnsibleSources(inventory, UserPath.Resolve(setting)!, output, git)
             : null;

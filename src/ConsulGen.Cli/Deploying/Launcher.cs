@@ -135,7 +135,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     private JsonObject ListLimitNames()
     {
         var names =
-            from datacenter in workspace.Inventory.Inventory!.Datacenters
+            from datacenter in workspace.Inventory.Inventory.Datacenters
             from host in datacenter.Hosts
             let key = $"{datacenter.Name}/{host.Name}"
             from name in (string[])[key, host.Name, host.Role.Key, .. host.Group?.Split('/') ?? []]

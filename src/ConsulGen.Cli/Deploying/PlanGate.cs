@@ -22,7 +22,7 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
             DeployedBy = [.. preview.OtherVersions],
             Today = context.Today,
         };
-        var wanted = inventory.Source!.Text;
+        var wanted = inventory.Source.Text;
         var deployed = preview.Sources.ConvertAll(source => source == wanted ? inventory : Compile(source));
         var sources = preview.Sources.FindAll(source => source != wanted);
         var plans = sources.ConvertAll(source => CreatePlan(preview.Sources.IndexOf(source)));
@@ -35,26 +35,26 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
         if (plans.Find(plan => plan is { Verdict: Verdict.Blocked }) is { } blocked)
             return new PlanGate(blocked, null);
         var shown = plans.Find(plan => plan is { Verdict: not Verdict.NoChange });
-        return new PlanGate(shown, [.. sources.Select(inventory.Source!.ComputeApproval)]);
+        return new PlanGate(shown, [.. sources.Select(inventory.Source.ComputeApproval)]);
 
         // Plans the change from one deployed inventory. Datacenters that don't run it are compared with their own.
         ChangePlan? CreatePlan(int index)
         {
             if (deployed[index] is not { } old)
                 return null;
-            var others = new Dictionary<string, Compilation>();
+            var others = new Dictionary<string, CompiledInventory>();
             foreach (var (datacenter, indexes) in preview.SourceIndexes)
             {
                 if (indexes is not [var first, ..] || indexes.Contains(index))
                     continue;
-                if (deployed[first] is { Topology: not null } other)
+                if (deployed[first] is { } other)
                     others[datacenter] = other;
             }
 
             return Planner.CreatePlan(old, inventory, settings with { Others = others });
         }
 
-        Compilation? Compile(string source)
+        CompiledInventory? Compile(string source)
         {
             if (inventory.CompileDeployed(source) is { } compiled)
                 return compiled;

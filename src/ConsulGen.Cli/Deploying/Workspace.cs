@@ -26,7 +26,7 @@ internal sealed class Workspace : IDisposable
     /// <summary>Null if the inventory needs no secrets, or if they are used as they are.</summary>
     private SecretsTransaction? _transaction;
 
-    private Workspace(WorkspaceOptions options, Compilation inventory, Bundle bundle, CliContext context)
+    private Workspace(WorkspaceOptions options, CompiledInventory inventory, Bundle bundle, CliContext context)
     {
         _options = options;
         _context = context;
@@ -35,9 +35,9 @@ internal sealed class Workspace : IDisposable
         Inventory = inventory;
     }
 
-    public Compilation Inventory { get; }
+    public CompiledInventory Inventory { get; }
 
-    public Topology Topology => Inventory.Topology!;
+    public Topology Topology => Inventory.Topology;
 
     public GitSession Git => _context.Git;
 
@@ -191,18 +191,19 @@ internal sealed class Workspace : IDisposable
         _ = Task.Run(BundleBuilder.LoadTemplates);
         var input = InventoryInput.Read(options.Inventory, context);
         var origins = new SecretOrigins(context.Git, options.Output, options.Secrets);
-        var inventory = InventoryCompiler.Compile(input, new() { ExportHosts = export, SecretOrigins = origins });
-        if (BundleLocation.Build(inventory, options.Inventory, options.Output) is { } bundle)
+        var result = InventoryCompiler.Compile(input, new() { ExportHosts = export, SecretOrigins = origins });
+        if (result is CompiledInventory { HasErrors: false } inventory)
         {
+            var bundle = BundleLocation.Build(inventory, options.Inventory, options.Output)!;
             var workspace = new Workspace(options, inventory, bundle, context);
             workspace.Secrets.RequireOwn(context);
             return workspace;
         }
 
-        new TextFormat(context.UseColor(options.Color)).Write([inventory], context.Out);
+        new TextFormat(context.UseColor(options.Color)).Write([result], context.Out);
         context.Out.Flush();
         const string Message = "The inventory has errors. Nothing was changed.";
-        throw inventory.Topology is null ? new InputException(Message) : new DeployException(Message);
+        throw result is UnreadableInput ? new InputException(Message) : new DeployException(Message);
     }
 
     /// <summary>Whether the file has this text. Git can have converted its line ends.</summary>

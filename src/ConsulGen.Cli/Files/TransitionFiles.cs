@@ -76,7 +76,7 @@ internal sealed class TransitionFiles(string directory, string bundle)
     /// </summary>
     private Compilation AddInventoryName(Compilation inventory)
     {
-        if (inventory.Inventory is { HasName: true })
+        if (inventory is CompiledInventory { Inventory.HasName: true })
             return inventory;
         var source = inventory.Files[inventory.Bases.Length];
         var lines = source.Text.Split('\n').ToList();
@@ -84,7 +84,7 @@ internal sealed class TransitionFiles(string directory, string bundle)
         if (first >= 0)
             lines.Insert(first, $"name: \"{bundle}\"" + (lines[first].EndsWith('\r') ? "\r" : ""));
         var named = inventory.Edit(file => file == source ? file.WithText(string.Join('\n', lines)) : file);
-        return named.Inventory is { HasName: true }
+        return named is CompiledInventory { Inventory.HasName: true }
             ? named
             : throw new InputException(
                 $"{source.Path} has no name, so each phase would be another bundle. Add `name: \"{bundle}\"` to it."

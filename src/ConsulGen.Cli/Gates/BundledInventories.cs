@@ -50,7 +50,7 @@ internal sealed class BundledInventories
         // An unreadable inventory has no name, and fails the gate anyway.
         if (results.Exists(result => result.IsUnreadable))
             return [];
-        var names = results.Select(result => result.Inventory?.Topology?.Name).ToHashSet();
+        var names = results.Select(result => (result.Inventory as CompiledInventory)?.Topology.Name).ToHashSet();
         return from name in _paths.Keys
                let bundle = LocalPath.Join(_output, name)
                where !names.Contains(name) && Directory.Exists(bundle) && !results.Exists(r => r.Path == bundle)

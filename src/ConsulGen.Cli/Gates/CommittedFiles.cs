@@ -16,7 +16,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
     /// <returns>Null if the old inventory has no committed bundle, or if the inventory is deleted.</returns>
     public ICommittedBundle? FindBundle(InventoryChange change)
     {
-        if (change is not { Old.Topology: { } old, New: not null })
+        if (change is not { OldTopology: { } old, New: not null })
             return null;
         var isElsewhere = output == CommandOptions.DefaultOutput && !Directory.Exists(output);
         var bundles = isElsewhere ? Resolve(FindProjectDirectory(change), output) : output;
@@ -27,13 +27,13 @@ internal sealed class CommittedFiles(GitRevision git, string output)
     /// <summary>The indexes of each cluster whose secrets are in Git, before or after the change.</summary>
     public IEnumerable<SecretsChange> ReadSecrets(InventoryChange change)
     {
-        if (change.New is not { Topology: { } topology, HasErrors: false })
+        if (change.New is not CompiledInventory { Topology: var topology, HasErrors: false })
             yield break;
         var inventory = change.InventoryPath;
         var arguments = new SecretsArguments(topology, inventory);
         var project = FindProjectDirectory(change);
         var directory = Resolve(project, arguments.Directory);
-        var old = change.Old?.Topology;
+        var old = change.OldTopology;
         var oldFiles = OpenOldSecrets(project, change);
         var isCommitted = SecretsInGit.IsCommitted(directory, inventory, git.Session);
         foreach (var cluster in topology.RequiredSecrets.Clusters)
@@ -75,7 +75,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
     private string FindProjectDirectory(InventoryChange change)
     {
         var inventory = change.InventoryPath;
-        if (change.New is not { Topology: { Deploy.Secrets: null } topology, HasErrors: false })
+        if (change.New is not CompiledInventory { Topology: { Deploy.Secrets: null } topology, HasErrors: false })
             return ".";
         var directory = new SecretsArguments(topology, inventory).Directory;
         if (Directory.Exists(directory) || topology.RequiredSecrets.IsEmpty)
@@ -92,7 +92,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
 
     private GitDirectory? OpenOldSecrets(string project, InventoryChange change)
     {
-        if (change.Old?.Topology is not { } old)
+        if (change.OldTopology is not { } old)
             return null;
         var directory = new SecretsArguments(old, change.InventoryPath).Directory;
         if (old.Deploy.Secrets is null)

@@ -67,13 +67,13 @@ internal sealed class Gate
     }
 
     /// <summary>Compares one inventory with its generated files and, with <c>--base</c>, its old version.</summary>
-    private InventoryResult Check(InventoryChange change)
+    public InventoryResult Check(InventoryChange change)
     {
         change = change with { New = ApplyBaseline(change.New) };
         var path = change.InventoryPath;
-        if (change.New is { Topology: null })
+        if (change.New is UnreadableInput)
             return new InventoryResult(path, change.New);
-        if (change.Old is { Topology: null } or { HasErrors: true, Topology.Datacenters.IsEmpty: true })
+        if (change.Old is UnreadableInput or CompiledInventory { HasErrors: true, Topology.Datacenters.IsEmpty: true })
             return new InventoryResult(path, change.New) { Problem = DescribeUnreadableBase(change.Old) };
 
         // The new bundle is rendered once, and compared with both the work tree and the old commit.
@@ -84,7 +84,7 @@ internal sealed class Gate
             if (committed?.Contains(file) is false)
                 changedPaths.Enqueue(file.Path);
         });
-        var plan = _git is null
+        var plan = _git is null && change.Old is null
             ? null
             : _review.CreatePlan(change, committed, _settings.ComparesBundles ? changedPaths : null);
         return new InventoryResult(path, change.New)
@@ -126,7 +126,7 @@ internal sealed class Gate
 
     private GateProblem? FindOutdated(InventoryChange change, Action<BundleFile> onFile)
     {
-        if (change.New is not { Topology: { } topology, HasErrors: false } inventory)
+        if (change.New is not CompiledInventory { Topology: var topology, HasErrors: false } inventory)
             return null;
         var secrets = new SecretsArguments(topology, change.InventoryPath);
         var check = new GeneratedFilesCheck(secrets, _settings.Output, _settings.AllowsDowngrade, _context);

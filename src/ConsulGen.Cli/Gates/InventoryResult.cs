@@ -16,7 +16,7 @@ internal sealed record InventoryResult(string Path, Compilation? Inventory)
     /// <summary>The findings of the old inventory. Empty without a base.</summary>
     public ImmutableArray<Finding> BaseFindings { get; init; } = [];
 
-    public bool IsUnreadable => Inventory is { Topology: null } || Problem?.Rule == GateRule.BaseUnreadable;
+    public bool IsUnreadable => Inventory is UnreadableInput || Problem?.Rule == GateRule.BaseUnreadable;
 
     /// <summary>The findings of <c>lint</c> if there is no plan. A plan selects those that count by itself.</summary>
     public ImmutableArray<Finding> CountedFindings => Plan is null ? Inventory?.Findings ?? [] : [];

@@ -44,7 +44,7 @@ internal sealed partial class InventorySearch(IInventoryTree tree, BundledInvent
         {
             var isExtended = files.Where(file => file.MayBeInventory).All(file => users.Contains(file.Path))
                 && files.Exists(file => users[file.Path].Except(files).Any());
-            if (!isExtended || tree.Compile(path) is not { Topology.Name: var name } inventory)
+            if (!isExtended || tree.Compile(path) is not CompiledInventory { Topology.Name: var name } inventory)
                 return false;
             return needsBundles ? !bundled.Has(name) : inventory.IsIncomplete;
         }

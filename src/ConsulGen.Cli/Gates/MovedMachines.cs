@@ -11,14 +11,14 @@ internal static class MovedMachines
 {
     public static IEnumerable<UncheckedChange> Find(InventoryChange change)
     {
-        if (change.New?.Topology is not { } next)
+        if (change.NewTopology is not { } next)
             yield break;
         foreach (var other in change.Others)
         {
-            if (other.Old?.Topology is not { } source || source.Name == next.Name)
+            if (other.OldTopology is not { } source || source.Name == next.Name)
                 continue;
             // Lint reports the machines that stay in both inventories.
-            var shared = ListShared(next, other.New?.Topology).Concat(ListShared(next, change.Old?.Topology));
+            var shared = ListShared(next, other.NewTopology).Concat(ListShared(next, change.OldTopology));
             if (ListShared(next, source).Except(shared).ToList() is not [var first, ..] moved)
                 continue;
             var hosts = HostNames.Short(moved.Select(agent => agent.Name));

@@ -26,7 +26,7 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
         }
 
         foreach (var deleted in changes.Where(change => change.New is null))
-            if (deleted.Old!.Topology?.Name is { } name && Explain(name, deleted.InventoryPath) is { } problem)
+            if (deleted.OldTopology?.Name is { } name && Explain(name, deleted.InventoryPath) is { } problem)
                 problems[name] = problem;
         return problems;
     }
@@ -34,7 +34,7 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
     /// <summary>Whether a change only looks like a deletion, because its cluster is one of these.</summary>
     /// <param name="skipped">The result of <see cref="Find"/>.</param>
     public static bool IsAmong(InventoryChange change, SortedDictionary<string, GateProblem> skipped) =>
-        change is { New: null, Old.Topology: { } old } && skipped.ContainsKey(old.Name);
+        change is { New: null, OldTopology: { } old } && skipped.ContainsKey(old.Name);
 
     /// <summary>The paths that give an inventory the same name: a directory, and a file of each extension.</summary>
     private static string[] ListForms(string path)
@@ -48,7 +48,7 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
             ? Directory.EnumerateFiles(path).Any(InventoryInput.IsPartOfDirectory)
             : InventoryInput.IsPartOfDirectory(path) && File.Exists(path);
 
-    private bool IsListed(string name) => _listed.Exists(change => change.New!.Topology?.Name == name);
+    private bool IsListed(string name) => _listed.Exists(change => change.NewTopology?.Name == name);
 
     /// <summary>
     /// Returns the path of the inventory that a bundle's manifest names, if it fits the pattern or once did. Null if

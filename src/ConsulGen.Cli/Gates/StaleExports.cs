@@ -12,7 +12,9 @@ internal static class StaleExports
     /// <param name="output">The directory of the bundles.</param>
     public static IEnumerable<UncheckedChange> Find(InventoryChange change, GitRevision git, string output)
     {
-        if (change is not { Old: not null, New: { Topology.Deploy.AnsibleInventory: { } setting } next })
+        if (change is not { Old: not null, New: CompiledInventory next })
+            yield break;
+        if (next.Topology.Deploy.AnsibleInventory is not { } setting)
             yield break;
         var inventory = change.InventoryPath;
         var changed = AnsibleSources.Find(next, output, git.Session)?.ListUnexported(git.CommitOf(inventory)) ?? [];

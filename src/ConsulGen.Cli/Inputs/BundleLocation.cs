@@ -8,10 +8,8 @@ internal static class BundleLocation
 {
     /// <summary>Creates the bundle for a directory, or returns null if the inventory has errors.</summary>
     /// <inheritdoc cref="Find" path="/param"/>
-    public static Bundle? Build(Compilation compilation, string inventory, string output) =>
-        compilation.Topology is { } topology
-            ? compilation.Build(new DeployEmitter(), output: Find(topology, inventory, output))
-            : null;
+    public static Bundle? Build(CompiledInventory compilation, string inventory, string output) =>
+        compilation.Build(new DeployEmitter(), output: Find(compilation.Topology, inventory, output));
 
     /// <summary>Returns a value for <see cref="Topology.OutputPath"/>.</summary>
     /// <param name="inventory">The inventory's path, from the current directory.</param>

@@ -97,7 +97,7 @@ internal sealed class GitRevision(GitSession git, string revision, Profile profi
         if (compared.Hash == named)
             return null;
         var newest = _newer.GetOrAdd(named, _ => new(git, named)).Compile(path, new CompileOptions { Lint = false });
-        return newest?.Source?.Text == old?.Source?.Text ? null : revision;
+        return (newest as CompiledInventory)?.Source.Text == (old as CompiledInventory)?.Source.Text ? null : revision;
     }
 
     /// <summary>Lists each YAML file that the work tree lacks, after its directory if that is gone too.</summary>

@@ -8,6 +8,12 @@ namespace ConsulGen.Cli;
 /// <param name="New">Null for a deleted one.</param>
 internal sealed record InventoryChange(string InventoryPath, Compilation? Old, Compilation? New)
 {
+    /// <summary>Null if the inventory is new, or if its old version can't be read.</summary>
+    public Topology? OldTopology => (Old as CompiledInventory)?.Topology;
+
+    /// <summary>Null if the inventory is deleted, or can't be read.</summary>
+    public Topology? NewTopology => (New as CompiledInventory)?.Topology;
+
     /// <summary>The start of the hash of the old version's commit, or null if it is a file.</summary>
     public string? Commit { get; private init; }
 
@@ -66,7 +72,7 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
         if (!DiskSpelling.Exists(path) && git.Compile(path) is { } deleted)
         {
             // A deleted base is no deleted cluster.
-            if (!deleted.IsIncomplete || deleted.Topology!.Hosts.Any())
+            if (deleted is not CompiledInventory { IsIncomplete: true } partial || partial.Topology.Hosts.Any())
                 yield return new InventoryChange(path, deleted, null);
             yield break;
         }
@@ -77,7 +83,7 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
         // If an inventory has become a base, report its cluster as deleted. FollowRename then looks for the inventory
         // that continues that cluster.
         var isBase = File.Exists(path) && !inventories.Exists(found => found.Path == path);
-        if (isBase && former is { IsIncomplete: false, Topology: not null })
+        if (isBase && former is CompiledInventory { IsIncomplete: false })
             yield return new InventoryChange(path, former, null);
 
         foreach (var found in inventories)
@@ -97,7 +103,7 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
     /// </summary>
     private static void FollowRename(InventoryChange added, List<InventoryChange> changes, GitRevision git)
     {
-        if (added.New!.Topology is not { } topology)
+        if (added.NewTopology is not { } topology)
             return;
         var deleted = changes.FindAll(change => change.New is null).ConvertAll(change => change.InventoryPath);
         var oldPath = deleted.Find(HasSameName) ?? FindInWholeRepository();
@@ -118,14 +124,14 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
                 .ThenBy(path => Path.GetFileName(path) == Inventory.UsualDirectory)
                 .FirstOrDefault();
 
-        bool HasSameName(string path) => git.Compile(path)?.Topology?.Name == topology.Name;
+        bool HasSameName(string path) => (git.Compile(path) as CompiledInventory)?.Topology.Name == topology.Name;
 
         bool IsContinued(Compilation? deletedInventory)
         {
-            if (deletedInventory?.Topology is not { } other)
+            if (deletedInventory is not CompiledInventory { Topology: var other })
                 return false;
             var otherChanges = changes.Where(change => !ReferenceEquals(change, added));
-            var isTaken = otherChanges.Any(change => change.New?.Topology?.Name == other.Name);
+            var isTaken = otherChanges.Any(change => change.NewTopology?.Name == other.Name);
             return !isTaken && IsSameCluster(topology, other);
         }
     }

@@ -3,7 +3,14 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Cli;
 
 /// <summary>A compiled inventory, with its path as the user has written it.</summary>
-internal sealed record LoadedInventory(string Path, Compilation Inventory);
+internal sealed record LoadedInventory(string Path, Compilation Inventory)
+{
+    /// <summary>The name of its bundle. Null if it can't be read.</summary>
+    public string? Name => (Inventory as CompiledInventory)?.Topology.Name;
+
+    /// <inheritdoc cref="CompiledInventory.IsIncomplete"/>
+    public bool IsIncomplete => Inventory is CompiledInventory { IsIncomplete: true };
+}
 
 /// <summary>
 /// Compiles the inventories of a command line, each one once. It replaces an incomplete base by the inventories that
@@ -21,7 +28,7 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
     /// <exception cref="InputException">Two of them have the same name.</exception>
     public static void RequireDistinctNames(IEnumerable<LoadedInventory> inventories)
     {
-        foreach (var paths in inventories.GroupBy(loaded => loaded.Inventory.Topology?.Name, loaded => loaded.Path))
+        foreach (var paths in inventories.GroupBy(loaded => loaded.Name, loaded => loaded.Path))
         {
             if (paths.Key is not null && paths.Count() > 1)
                 throw new InputException(
@@ -41,12 +48,12 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
     {
         var input = InventoryInput.Read(path, context);
         var own = Compile(path, watch is null || _compiled.ContainsKey(path) ? input : watch(input));
-        if (!own.Inventory.IsIncomplete || !File.Exists(path))
+        if (!own.IsIncomplete || !File.Exists(path))
             return [own];
         var children = ListCandidates(path).SelectMany(candidate => CompileIfExtending(candidate, path)).ToList();
         // Leave out a child that is itself only an incomplete base of another child.
         var found = children.FindAll(child =>
-            !child.Inventory.IsIncomplete || !children.Exists(other => Extends(other, child.Path))
+            !child.IsIncomplete || !children.Exists(other => Extends(other, child.Path))
         );
         if (found.Count == 0)
             return [own];
@@ -86,7 +93,7 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
             if (!input.Sources.Any(s => s.Text.Contains("extends", StringComparison.Ordinal)))
                 return [];
             var child = Compile(candidate, input);
-            var mayExtend = child.Inventory.Topology is null && input.Sources.Any(source => NamesBase(source.Text));
+            var mayExtend = child.Inventory is UnreadableInput && input.Sources.Any(source => NamesBase(source.Text));
             return mayExtend || Extends(child, basePath) ? [child] : [];
         }
         catch (InputException) when (!IsSmallFile(candidate) || !NamesBase(File.ReadAllText(candidate)))

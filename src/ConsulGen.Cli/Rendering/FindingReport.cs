@@ -19,7 +19,7 @@ internal static class FindingReport
         var findings = compilations.SelectMany(c => c.Findings).ToList();
         if (findings.Count > 0)
             context.Note(Summary(findings));
-        if (compilations.Any(c => c.Topology is null))
+        if (compilations.Any(c => c is UnreadableInput))
             return ExitCode.Usage;
         return findings.Exists(f => f.Severity >= options.FailOn) ? ExitCode.GateFails : ExitCode.Ok;
     }

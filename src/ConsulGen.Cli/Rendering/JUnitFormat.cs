@@ -35,7 +35,7 @@ internal sealed class JUnitFormat : IFindingsFormat
         var path = ReportPath.Find(compilation);
         var suite = new XElement(
             "testsuite",
-            Attribute("name", compilation.Topology?.Name ?? path),
+            Attribute("name", (compilation as ResolvedInput)?.Topology.Name ?? path),
             new XAttribute("tests", Math.Max(1, compilation.Findings.Length)),
             new XAttribute("failures", compilation.Findings.Count(IsFailure)),
             new XAttribute("errors", 0),

@@ -14,7 +14,7 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
     /// </summary>
     private const int MaxLines = 50;
 
-    private readonly bool _hasUnknownSecrets = compilations.Any(c => c.Topology is null || c.FromAgentFiles);
+    private readonly bool _hasUnknownSecrets = compilations.Any(c => c is not CompiledInventory);
     private readonly ILookup<(SourceText? Source, int Line), SourceSpan> _secrets = compilations
         .SelectMany(c => c.SecretSpans)
         .ToLookup(s => (s.Source, s.Line));
@@ -22,7 +22,7 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
     /// <summary>Lines of agents' files that weren't understood, so that any value in them can be a secret.</summary>
     private readonly HashSet<(SourceText? Source, int Line)> _unreadLines =
     [
-        .. from finding in compilations.Where(c => c.FromAgentFiles).SelectMany(c => c.Findings)
+        .. from finding in compilations.Where(c => c is not CompiledInventory).SelectMany(c => c.Findings)
         where finding.Rule is ConfigText.SyntaxRule or "unknown-agent-key"
         select (finding.Span.Source, finding.Span.Line),
     ];

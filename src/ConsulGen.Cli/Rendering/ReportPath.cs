@@ -43,13 +43,14 @@ internal static class ReportPath
     /// </summary>
     public static string Find(Compilation compilation)
     {
-        var places = (compilation.Topology?.Datacenters.Select(d => d.Span) ?? []).Concat(
+        var topology = (compilation as ResolvedInput)?.Topology;
+        var places = (topology?.Datacenters.Select(d => d.Span) ?? []).Concat(
             compilation.Findings.Select(f => f.Span)
         );
         return Plain(
             places.FirstOrDefault(s => s.Exists) is { Exists: true } place
                 ? place.Path
-                : compilation.Topology?.Name ?? "inventory"
+                : topology?.Name ?? "inventory"
         );
     }
 }

@@ -173,13 +173,15 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
     private bool CompareWithMaker(string directory, string maker)
     {
         var compilation = Compile(maker, directory);
-        if (compilation is { Topology: null } && compilation.Findings.All(f => f.Rule != OtherFileFormat.Rule))
+        if (compilation is UnreadableInput && compilation.Findings.All(f => f.Rule != OtherFileFormat.Rule))
             throw new DeployException(
                 $"{directory} belongs to {maker}, which has errors. Nothing was changed.",
                 $"Fix them first. If {Shown} is another cluster, give it another `name`."
             );
         // A base without servers is no cluster.
-        if (compilation?.Topology is not { } other || other.Name != topology.Name || ListServers(other) is [])
+        if (compilation is not CompiledInventory { Topology: var other })
+            return false;
+        if (other.Name != topology.Name || ListServers(other) is [])
             return false;
         if (HasOtherId(other.Identity.Id) || !HasServer(ListServers(other)))
             throw Refuse(directory, maker);

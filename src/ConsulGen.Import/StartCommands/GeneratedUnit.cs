@@ -63,7 +63,7 @@ internal sealed class GeneratedUnit
     private static Dictionary<string, ILookup<string, string>> RenderSamples()
     {
         var input = InventoryFiles.FromText("samples.yml", Samples);
-        var topology = InventoryCompiler.Compile(input, new CompileOptions { Lint = false }).Topology!;
+        var topology = ((CompiledInventory)InventoryCompiler.Compile(input, new() { Lint = false })).Topology;
         var samples = new Dictionary<string, ILookup<string, string>>();
         foreach (var agent in topology.Agents)
         {

@@ -44,15 +44,15 @@ internal sealed class BundleDifference
     /// <param name="changedPaths">See <see cref="PlanSettings.ChangedPaths"/>.</param>
     public BundleDifference(
         ICommittedBundle committed,
-        Compilation old,
-        Compilation next,
+        CompiledInventory old,
+        CompiledInventory next,
         IDeployEmitter? deploy,
         IReadOnlyCollection<string>? changedPaths
     )
     {
         // A new rule can keep the old inventory from building. Then nothing explains any difference.
         var inventory = old.HasErrors ? next : old;
-        _built = inventory.Topology!;
+        _built = inventory.Topology;
         var bundle = inventory.Build(deploy)!;
         if (changedPaths is not null && AreExplained(changedPaths, bundle, committed))
             return;
@@ -96,14 +96,14 @@ internal sealed class BundleDifference
     /// Compares the files of two inventories that belong to no host. That takes long for a large cluster, so it is only
     /// the last step before a plan says that nothing changes. Neither inventory may have errors.
     /// </summary>
-    public static List<UnexplainedFile> CompareClusterFiles(Compilation old, Compilation next, IDeployEmitter? deploy)
+    public static List<UnexplainedFile> CompareClusterFiles(CompiledInventory old, CompiledInventory next, IDeployEmitter? deploy)
     {
         // The same inventory gives the same bytes. Its source has the files that it names, but not each of its keys.
         var hasSameYaml = old.YamlFiles.Select(f => f.Text).SequenceEqual(next.YamlFiles.Select(f => f.Text));
-        if (old.Source == next.Source || (hasSameYaml && old.Source!.Text == next.Source!.Text))
+        if (old.Source == next.Source || (hasSameYaml && old.Source.Text == next.Source.Text))
             return [];
-        var readingOld = Task.Run(() => ReadTexts(old.Topology!.WithName(next.Topology!.Name), old));
-        var newTexts = ReadTexts(next.Topology!, next);
+        var readingOld = Task.Run(() => ReadTexts(old.Topology.WithName(next.Topology.Name), old));
+        var newTexts = ReadTexts(next.Topology, next);
         var oldTexts = readingOld.GetAwaiter().GetResult();
         return
         [
@@ -113,7 +113,7 @@ internal sealed class BundleDifference
             select file,
         ];
 
-        Dictionary<string, Content> ReadTexts(Topology topology, Compilation inventory) =>
+        Dictionary<string, Content> ReadTexts(Topology topology, CompiledInventory inventory) =>
             BundleBuilder
                 .Build(topology, deploy, inventory.Source)
                 .Part(BundleBuilder.PartWithoutHost)
@@ -122,8 +122,8 @@ internal sealed class BundleDifference
         static string Find(Dictionary<string, Content> texts, string path) => texts.GetValueOrDefault(path)?.Text ?? "";
     }
 
-    /// <summary>Returns the change with the restarts and reloads that these files cause.</summary>
-    public TopologyChange AddTo(TopologyChange change)
+    /// <summary>Returns the changes with the restarts and reloads that these files cause.</summary>
+    public HostChanges AddTo(HostChanges change)
     {
         var updates = Files
             .Where(file => file.Host is not null)

@@ -10,9 +10,9 @@ internal sealed class ReplacedLists
 {
     private readonly List<Replacement> _replacements = [];
 
-    public ReplacedLists(Compilation? old, Compilation next, TopologyChange change)
+    public ReplacedLists(CompiledInventory? old, CompiledInventory next, TopologyChange change)
     {
-        if (next.Inventory?.ReplacingEntries is { } span && old?.Inventory?.ReplacingEntries is null)
+        if (next.Inventory.ReplacingEntries is { } span && old?.Inventory.ReplacingEntries is null)
         {
             var dropped = change.Pairs.Entries.Where(pair => pair.New is null).Select(pair => pair.Old!.Body);
             var added = change.Differences.Where(one => one is { Type: ClusterObjects.Entry, OldOwner: null });

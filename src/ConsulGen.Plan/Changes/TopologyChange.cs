@@ -8,33 +8,56 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Plan;
 
 /// <summary>The difference between two topologies.</summary>
-/// <param name="Datacenters">In ordinal order of names.</param>
-/// <param name="Agents">Without duplicates, by datacenter, in natural order of names.</param>
-public sealed record TopologyChange(
-    Topology Old,
-    Topology New,
-    ImmutableArray<DatacenterChange> Datacenters,
-    ImmutableArray<AgentChange> Agents
-)
+public sealed class TopologyChange
 {
-    /// <summary>The changes of load balancers, in ordinal order of datacenters and names.</summary>
-    public ImmutableArray<LoadBalancerChange> LoadBalancers { get; init; } = [];
+    private readonly HostChanges _hosts;
+    private readonly Lazy<Pairs> _pairs;
+    private readonly Lazy<ClusterObjects> _objects;
+    private readonly Lazy<ImmutableArray<Difference>> _differences;
+
+    internal TopologyChange(Topology old, Topology next, HostChanges hosts)
+    {
+        Old = old;
+        New = next;
+        _hosts = hosts;
+        _pairs = new(() => new Pairs(this));
+        _objects = new(() => new ClusterObjects(this));
+        _differences = new(() =>
+            [
+                .. new HostDifferences(this).List(),
+                .. ServiceDifferences.List(this),
+                .. new ClusterDifferences(this, Objects).List(),
+            ]
+        );
+    }
+
+    public Topology Old { get; }
+
+    public Topology New { get; }
+
+    /// <summary>In ordinal order of names.</summary>
+    public ImmutableArray<DatacenterChange> Datacenters => _hosts.Datacenters;
+
+    /// <summary>Without duplicates, by datacenter, in natural order of names.</summary>
+    public ImmutableArray<AgentChange> Agents => _hosts.Agents;
+
+    /// <summary>In ordinal order of datacenters and names.</summary>
+    public ImmutableArray<LoadBalancerChange> LoadBalancers => _hosts.LoadBalancers;
 
     /// <summary>Whether both bundles can be built, so that their files were compared.</summary>
     public bool HasFiles { get; init; }
 
     /// <summary>All that the authors of the two inventories have written differently.</summary>
-    public ImmutableArray<Difference> Differences { get; init; } = [];
+    public ImmutableArray<Difference> Differences => _differences.Value;
+
+    /// <summary>The changes of what lives in Consul itself, such as tokens and keys.</summary>
+    internal ClusterObjects Objects => _objects.Value;
 
     /// <summary>What runs after the deployment: the new topology, with the entries that Consul keeps.</summary>
     internal Topology Result => field ??= New.AfterReplacing(Old);
 
     /// <summary>The predecessor of each host, instance, app, token, look-up and key.</summary>
-    internal Pairs Pairs
-    {
-        get => field ??= new Pairs(this);
-        init;
-    }
+    internal Pairs Pairs => _pairs.Value;
 
     /// <inheritdoc cref="PlanSettings.Secrets"/>
     public ImmutableArray<SecretsChange> Secrets { get; init; } = [];
@@ -95,25 +118,6 @@ public sealed record TopologyChange(
 
     /// <summary>The topology that has the datacenter's old agents.</summary>
     public Topology OldOf(string datacenter) => Replacements.GetValueOrDefault(datacenter)?.Old ?? Old;
-
-    /// <summary>Takes the change of one datacenter from another change that has the same new topology.</summary>
-    public TopologyChange ReplaceDatacenter(string name, TopologyChange other)
-    {
-        return this with
-        {
-            Datacenters = Merge(Datacenters, other.Datacenters, d => d.Name),
-            Agents = Merge(Agents, other.Agents, a => a.Agent.Datacenter),
-            LoadBalancers = Merge(LoadBalancers, other.LoadBalancers, b => b.Balancer.Datacenter),
-            Replacements = Replacements.Add(name, other),
-        };
-
-        ImmutableArray<T> Merge<T>(IEnumerable<T> own, IEnumerable<T> others, Func<T, string> datacenter) =>
-            [
-                .. own.Where(item => datacenter(item) != name)
-                    .Concat(others.Where(item => datacenter(item) == name))
-                    .OrderBy(datacenter, StringComparer.Ordinal),
-            ];
-    }
 }
 
 /// <summary>The change of one datacenter. At least one of the two exists.</summary>

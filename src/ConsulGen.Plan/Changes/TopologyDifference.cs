@@ -9,7 +9,11 @@ namespace ConsulGen.Plan;
 internal static class TopologyDifference
 {
     /// <param name="withFiles">False if one of them has errors, so that its bundle can't be built.</param>
-    public static TopologyChange Compare(Topology old, Topology next, bool withFiles = true)
+    public static TopologyChange Compare(Topology old, Topology next, bool withFiles = true) =>
+        new(old, next, CompareHosts(old, next, withFiles)) { HasFiles = withFiles };
+
+    /// <inheritdoc cref="Compare"/>
+    public static HostChanges CompareHosts(Topology old, Topology next, bool withFiles)
     {
         var difference = new AgentDifference(old, next);
         var updates = new HostUpdates(old, next, withFiles);
@@ -25,11 +29,7 @@ internal static class TopologyDifference
             .Distinct()
             .Order(StringComparer.Ordinal);
         var datacenters = names.Select(n => new DatacenterChange(n, Find(old, n), Find(next, n), [.. byDatacenter[n]]));
-        return new TopologyChange(old, next, [.. datacenters], agents)
-        {
-            LoadBalancers = CompareLoadBalancers(old, next, updates),
-            HasFiles = withFiles,
-        };
+        return new HostChanges([.. datacenters], agents, CompareLoadBalancers(old, next, updates));
 
         AgentChange CompareAgent(AgentChange agent)
         {

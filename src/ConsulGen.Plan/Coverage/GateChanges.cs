@@ -4,7 +4,7 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Plan;
 
 /// <summary>Finds what weakens <c>lint</c> or <c>risks</c>, so that no change disables its own check.</summary>
-internal sealed class GateChanges(Compilation old, Compilation next)
+internal sealed class GateChanges(CompiledInventory old, CompiledInventory next)
 {
     private const string RuleReason = "The rule may no longer report what it did before.";
 
@@ -28,7 +28,7 @@ internal sealed class GateChanges(Compilation old, Compilation next)
     }
 
     private SourceSpan FindSetting(string key, string rule) =>
-        next.Inventory!.Lint.Map(key)[rule]?.Span ?? SourceSpan.None;
+        next.Inventory.Lint.Map(key)[rule]?.Span ?? SourceSpan.None;
 
     /// <summary>
     /// Whether the rule gets a lower severity in any profile. The plan doesn't know which one the team uses.
@@ -66,7 +66,7 @@ internal sealed class GateChanges(Compilation old, Compilation next)
     }
 
     /// <summary>The comments that ignore a rule, by rule. No finding uses these copies, so all are unused.</summary>
-    private static ILookup<string, SourceSpan> ReadComments(Compilation inventory) =>
+    private static ILookup<string, SourceSpan> ReadComments(CompiledInventory inventory) =>
         Suppressions
             .FromYaml(inventory.YamlFiles, inventory.LintSettings, new FindingBag())
             .Unused.ToLookup(comment => comment.Rule, comment => comment.Span);
@@ -76,8 +76,8 @@ internal sealed class GateChanges(Compilation old, Compilation next)
     /// already shows it with its risk.
     /// </summary>
     private IEnumerable<UncheckedChange> ForAcceptances() =>
-        from acceptance in next.Inventory!.Risks
-        where acceptance.Until is not null && !old.Inventory!.Risks.Any(earlier => Includes(earlier, acceptance))
+        from acceptance in next.Inventory.Risks
+        where acceptance.Until is not null && !old.Inventory.Risks.Any(earlier => Includes(earlier, acceptance))
         select new UncheckedChange(
             $"the accepted risk {acceptance.Accept}",
             $"Until {acceptance.Until}, it also lets later changes with this risk pass.",

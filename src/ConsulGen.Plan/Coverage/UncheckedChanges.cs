@@ -23,8 +23,8 @@ public sealed record UncheckedChange(string Subject, string Reason, SourceSpan S
 /// <summary>Finds all differences between two valid inventories that no rule judges.</summary>
 /// <param name="old">Null for a first start.</param>
 internal sealed class UncheckedChanges(
-    Compilation? old,
-    Compilation next,
+    CompiledInventory? old,
+    CompiledInventory next,
     TopologyChange change,
     ReplacedLists replaced,
     ValueText text
@@ -58,7 +58,7 @@ internal sealed class UncheckedChanges(
         var findings = ForFindings().ToList();
 
         // Changes of `lint` and `risks` matter only in a review, so a plan against the deployed state skips them.
-        var gate = old is null || old.IsDeployedSource ? [] : new GateChanges(old, next).Find();
+        var gate = old is null or DeployedInventory ? [] : new GateChanges(old, next).Find();
         return
         [
             .. ForHosts(unjudged.Where(difference => difference.Host is not null)),
@@ -292,7 +292,7 @@ internal sealed class UncheckedChanges(
     private IEnumerable<UncheckedChange> ForDeployment()
     {
         // The cluster's record lacks most of these keys, and `apply` has reached the cluster with the new ones.
-        if (old is null || old.IsDeployedSource)
+        if (old is null or DeployedInventory)
             return [];
         return from setting in ListDeploySettings(change.New).Except(ListDeploySettings(change.Old))
                select new UncheckedChange(

@@ -12,7 +12,7 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
 {
     private static readonly ImmutableArray<string> Policies = ["acl.default_policy", "acl_default_policy"];
 
-    public override TransitionResult Phases(Compilation old, Compilation next)
+    public override TransitionResult Phases(CompiledInventory old, CompiledInventory next)
     {
         var denied = DenyingDatacenters(next);
         var before = DenyingDatacenters(old);
@@ -37,7 +37,7 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
         ImmutableArray<Fix> allow = [.. policyEdits, .. blockEdits];
         if (allow.Length < newPolicies.Count)
             return TransitionResult.None(PolicyIsNotPlain);
-        var withoutToken = next.Topology?.Agents.FirstOrDefault(a => !a.Acl.HasToken && !a.Acl.PersistsTokens);
+        var withoutToken = next.Topology.Agents.FirstOrDefault(a => !a.Acl.HasToken && !a.Acl.PersistsTokens);
         if (withoutToken is not null)
             return TransitionResult.None(
                 $"{withoutToken.Name} has no token in the new inventory, and would lose one that was set over the API "
@@ -47,7 +47,7 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
         // Nobody can create tokens before ACLs are on. The block `acl` gives every agent one.
         var tokens = FindTokenSettings(next);
         var setsTokens = tokens.Count > 0 || block.IsWritten;
-        var aclsAreOn = old.Topology?.Agents.Any(a => a.IsServer && a.Acl.IsOn) is true;
+        var aclsAreOn = old.Topology.Agents.Any(a => a.IsServer && a.Acl.IsOn);
         if (!setsTokens || aclsAreOn)
             return TransitionResult.WithPhases([
                 new Phase("allow", next, allow, [DeployWithAllow, SetTokens, .. StepsBeforeDeny(next)]),
@@ -76,14 +76,14 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
         ]);
     }
 
-    private static IEnumerable<string> StepsBeforeDeny(Compilation next)
+    private static IEnumerable<string> StepsBeforeDeny(CompiledInventory next)
     {
-        if (next.Topology?.Agents.Any(a => a.Mesh is { HasServices: true, AllowsCallsByDefault: false }) is true)
+        if (next.Topology.Agents.Any(a => a.Mesh is { HasServices: true, AllowsCallsByDefault: false }))
             yield return CreateIntentions;
         yield return CheckRegistrations;
     }
 
-    private static Phase DenyPhase(Compilation next) => new("deny", next, [], [DeployWithDeny]);
+    private static Phase DenyPhase(CompiledInventory next) => new("deny", next, [], [DeployWithDeny]);
 
     private const string DeployWithAllow = "ACLs are enabled, but deny nothing yet.";
 
@@ -106,9 +106,9 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
         + "`service-intentions` in `config_entries`, or `consul intention create`.";
 
     /// <summary>Settings of tokens that can only be created after the bootstrap.</summary>
-    private static List<DeclaredKey> FindTokenSettings(Compilation inventory)
+    private static List<DeclaredKey> FindTokenSettings(CompiledInventory inventory)
     {
-        var first = inventory.Topology?.Agents.Select(a => a.Acl.FirstToken).FirstOrDefault(t => t is not null);
+        var first = inventory.Topology.Agents.Select(a => a.Acl.FirstToken).FirstOrDefault(t => t is not null);
         var paths = AclSettings.TokensToCreate.Select(key => $"acl.tokens.{key}").Concat(AclSettings.OldTokensToCreate);
         var block = SecurityBlockEdit.Read(inventory, "acl");
         List<DeclaredKey> tokens =
@@ -120,10 +120,10 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
         return tokens.FindAll(token => !TokensToCreate.IsSame(token.Value, first));
     }
 
-    private static HashSet<string> DenyingDatacenters(Compilation inventory) =>
-        [.. inventory.Topology?.Agents.Where(a => a.IsServer && a.Acl.DeniesByDefault).Select(a => a.Datacenter) ?? []];
+    private static HashSet<string> DenyingDatacenters(CompiledInventory inventory) =>
+        [.. inventory.Topology.Agents.Where(a => a.IsServer && a.Acl.DeniesByDefault).Select(a => a.Datacenter)];
 
-    private static List<DeclaredKey> FindDenyPolicies(Compilation inventory) =>
+    private static List<DeclaredKey> FindDenyPolicies(CompiledInventory inventory) =>
         [
             .. Policies
                 .SelectMany(path => DeclaredKeys.At(inventory, path))

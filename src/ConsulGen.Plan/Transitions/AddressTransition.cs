@@ -9,7 +9,7 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class AddressTransition() : Transition("address", "Move servers to other addresses")
 {
-    public override TransitionResult Phases(Compilation old, Compilation next)
+    public override TransitionResult Phases(CompiledInventory old, CompiledInventory next)
     {
         var newAddresses = ListServers(next)
             .DistinctBy(s => (s.Datacenter, s.Host.Name))
@@ -36,7 +36,7 @@ internal sealed class AddressTransition() : Transition("address", "Move servers 
                 );
             var (datacenter, host, from, to) = moved[index];
             moved.RemoveAt(index);
-            var networks = old.Inventory!.Datacenters.First(d => d.Name == datacenter).Networks;
+            var networks = old.Inventory.Datacenters.First(d => d.Name == datacenter).Networks;
             if (!networks.IsEmpty && Address.IsIP(to) && !new AddressSet(networks).Contains(to))
                 return TransitionResult.None(
                     $"The new address of {host.Name} is outside the old `networks` of {datacenter}. First add its "
@@ -57,8 +57,8 @@ internal sealed class AddressTransition() : Transition("address", "Move servers 
         return TransitionResult.WithPhases(phases.ToImmutable());
     }
 
-    private static IEnumerable<(string Datacenter, HostEntry Host)> ListServers(Compilation inventory) =>
-        from datacenter in inventory.Inventory?.Datacenters ?? []
+    private static IEnumerable<(string Datacenter, HostEntry Host)> ListServers(CompiledInventory inventory) =>
+        from datacenter in inventory.Inventory.Datacenters
         from host in datacenter.Hosts
         where host.Role == Role.Server
         select (datacenter.Name, host);

@@ -19,7 +19,7 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
         "tls.grpc.ca_file",
     ];
 
-    public override TransitionResult Phases(Compilation old, Compilation next)
+    public override TransitionResult Phases(CompiledInventory old, CompiledInventory next)
     {
         var before = FindCaFileKeys(old);
         var after = FindCaFileKeys(next);
@@ -42,8 +42,8 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
             return TransitionResult.None("The ca of a tls block is not a plain path.");
         if (edits.Old.Contains(null) || edits.New.Contains(null))
             return TransitionResult.None("A ca_file is not a plain path.");
-        var isGenerated = next.Topology?.RequiredSecrets.Clusters.Any(c => c.NeedsCa) is true;
-        string[] restartSteps = next.Topology?.Agents.Any(a => a.Tls.NeedsRestartForGrpc("cert_file")) is true
+        var isGenerated = next.Topology.RequiredSecrets.Clusters.Any(c => c.NeedsCa);
+        string[] restartSteps = next.Topology.Agents.Any(a => a.Tls.NeedsRestartForGrpc("cert_file"))
             ? ["Restart agents that serve gRPC. In this release, a reload doesn't change that certificate."]
             : [];
         return TransitionResult.WithPhases(
@@ -83,18 +83,18 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
         );
     }
 
-    private static List<DeclaredKey> FindCaFileKeys(Compilation inventory) =>
+    private static List<DeclaredKey> FindCaFileKeys(CompiledInventory inventory) =>
         [
             .. Keys.SelectMany(k => DeclaredKeys.At(inventory, k))
                 .Where(e => e.Value is ScalarValue { Kind: ScalarKind.String }),
         ];
 
-    private static List<string> ListCaPaths(Compilation inventory, List<DeclaredKey> files)
+    private static List<string> ListCaPaths(CompiledInventory inventory, List<DeclaredKey> files)
     {
         List<Value?> values = [.. files.Select(file => file.Value)];
         // The block `tls` derives the key, so only the agents have it.
         if (SecurityBlockEdit.Read(inventory, "tls").IsWritten)
-            foreach (var agent in inventory.Topology?.Agents ?? [])
+            foreach (var agent in inventory.Topology.Agents)
                 values.Add(agent.Tls.Find(TlsSettings.Rpc, "ca_file")?.Value);
         return [.. values.OfType<ScalarValue>().Select(value => value.Text).Distinct()];
     }

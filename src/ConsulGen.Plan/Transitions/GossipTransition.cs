@@ -9,7 +9,7 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class GossipTransition() : Transition("gossip-encryption", "Enable gossip encryption")
 {
-    public override TransitionResult Phases(Compilation old, Compilation next)
+    public override TransitionResult Phases(CompiledInventory old, CompiledInventory next)
     {
         var keys = DeclaredKeys
             .At(next, "encrypt")
@@ -57,7 +57,7 @@ internal sealed class GossipTransition() : Transition("gossip-encryption", "Enab
     /// Sets the key to false everywhere: where it is true, and next to each gossip key without it. Null if its value
     /// can't be changed.
     /// </summary>
-    private static List<Fix>? TurnOffEverywhere(Compilation next, List<DeclaredKey> keys, string verify)
+    private static List<Fix>? TurnOffEverywhere(CompiledInventory next, List<DeclaredKey> keys, string verify)
     {
         var written = DeclaredKeys.At(next, verify).ToList();
         if (written.Exists(w => w.Value is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" }))

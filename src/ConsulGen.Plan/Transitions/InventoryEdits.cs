@@ -34,7 +34,7 @@ internal readonly record struct DeclaredKey(Level Level, MapValue Map, string Pa
 internal static class DeclaredKeys
 {
     /// <summary>The keys of <c>agent</c> at a path.</summary>
-    public static IEnumerable<DeclaredKey> At(Compilation inventory, string path)
+    public static IEnumerable<DeclaredKey> At(CompiledInventory inventory, string path)
     {
         var keys = new KeyPath(path).Names;
         foreach (var level in Levels(inventory))
@@ -48,7 +48,7 @@ internal static class DeclaredKeys
     }
 
     /// <summary>The keys of services.</summary>
-    public static IEnumerable<DeclaredKey> FindInServices(Compilation inventory, string key)
+    public static IEnumerable<DeclaredKey> FindInServices(CompiledInventory inventory, string key)
     {
         foreach (var level in Levels(inventory))
             foreach (var service in level.Settings.Map("services").Entries)
@@ -57,9 +57,9 @@ internal static class DeclaredKeys
     }
 
     /// <summary>All levels with hosts and their parents, without duplicates.</summary>
-    public static IEnumerable<Level> Levels(Compilation inventory)
+    public static IEnumerable<Level> Levels(CompiledInventory inventory)
     {
-        var hosts = inventory.Inventory?.Datacenters.SelectMany(d => d.Hosts) ?? [];
+        var hosts = inventory.Inventory.Datacenters.SelectMany(d => d.Hosts);
         var levels = hosts.Select(host => host.Level).Distinct<Level>(ReferenceEqualityComparer.Instance);
         return levels.SelectMany(ListWithParents).Distinct<Level>(ReferenceEqualityComparer.Instance);
 

@@ -14,7 +14,7 @@ internal sealed partial class SecurityBlockEdit
     private SecurityBlockEdit(List<(Level Level, MapValue Block)> written) => _written = written;
 
     /// <param name="name">The block's key.</param>
-    public static SecurityBlockEdit Read(Compilation inventory, string name) =>
+    public static SecurityBlockEdit Read(CompiledInventory inventory, string name) =>
         new([
             .. DeclaredKeys
                 .Levels(inventory)

@@ -30,9 +30,9 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
     private const string OutgoingPhaseText = "All agents use TLS, but servers still accept plaintext.";
     private const string IncomingPhaseText = "Servers reject agents without a certificate of the CA.";
 
-    public override TransitionResult Phases(Compilation old, Compilation next)
+    public override TransitionResult Phases(CompiledInventory old, CompiledInventory next)
     {
-        if (next.Topology?.Agents.Any(a => a.Tls.IsOn) is not true)
+        if (!next.Topology.Agents.Any(a => a.Tls.IsOn))
             return TransitionResult.None(
                 "The new inventory has no TLS. Set `ca_file`, `cert_file`, `key_file` and the " + "`verify_` keys."
             );
@@ -43,7 +43,7 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
         var presetVerifiesIncoming = block.IsWritten && TurnsOn(old, next, VerifiesIncoming);
         var verifiesOutgoing = outgoing.Count > 0 || presetVerifiesOutgoing;
         var verifiesIncoming = incoming.Count > 0 || presetVerifiesIncoming;
-        var wasOn = old.Topology?.Agents.Any(a => a.Tls.IsOn) is true;
+        var wasOn = old.Topology.Agents.Any(a => a.Tls.IsOn);
         if (!verifiesOutgoing && !verifiesIncoming && wasOn)
             return TransitionResult.None(
                 "The new inventory verifies no more than the old one, so you need only one deployment."
@@ -78,21 +78,21 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
     private static bool VerifiesIncoming(Agent agent) =>
         agent.IsServer && agent.Tls.VerifyIncoming(TlsSettings.Rpc) is not null;
 
-    private static bool TurnsOn(Compilation old, Compilation next, Func<Agent, bool> does) =>
-        next.Topology?.Agents.Any(does) is true && old.Topology?.Agents.Any(does) is not true;
+    private static bool TurnsOn(CompiledInventory old, CompiledInventory next, Func<Agent, bool> does) =>
+        next.Topology.Agents.Any(does) && !old.Topology.Agents.Any(does);
 
     private static ImmutableArray<Fix> TurnOff(IEnumerable<DeclaredKey> keys) =>
         [.. keys.Select(k => k.Change("false")).OfType<Fix>()];
 
     /// <summary>Keys that are true now and weren't before on the same level.</summary>
-    private static List<DeclaredKey> FindNewlyEnabled(Compilation old, Compilation next, ImmutableArray<string> keys)
+    private static List<DeclaredKey> FindNewlyEnabled(CompiledInventory old, CompiledInventory next, ImmutableArray<string> keys)
     {
         var before = FindEnabled(old, keys).ToList();
         return [.. FindEnabled(next, keys).Where(k => !before.Exists(k.IsSame))];
     }
 
     /// <summary>The declared keys that are true, or that a variable can make true.</summary>
-    private static IEnumerable<DeclaredKey> FindEnabled(Compilation inventory, ImmutableArray<string> keys) =>
+    private static IEnumerable<DeclaredKey> FindEnabled(CompiledInventory inventory, ImmutableArray<string> keys) =>
         from stanza in Stanzas
         from key in keys
         from declared in DeclaredKeys.At(inventory, stanza + key)

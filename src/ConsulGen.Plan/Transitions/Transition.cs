@@ -11,11 +11,8 @@ public abstract class Transition(string name, string title)
 
     public string Title { get; } = title;
 
-    /// <summary>
-    /// The phases, which end with the new inventory, or the reason why there are none. Both inventories must be valid
-    /// YAML.
-    /// </summary>
-    public abstract TransitionResult Phases(Compilation old, Compilation next);
+    /// <summary>The phases, which end with the new inventory, or the reason why there are none.</summary>
+    public abstract TransitionResult Phases(CompiledInventory old, CompiledInventory next);
 
     /// <summary>The phases of a transition, or the reason why there are none.</summary>
     /// <param name="Problem">Why there are no phases, and what to do instead. Null if there are.</param>
@@ -32,7 +29,7 @@ public abstract class Transition(string name, string title)
 /// <param name="Base">The inventory that the edits apply to.</param>
 /// <param name="Edits">The changes to that inventory.</param>
 /// <param name="Notes">What it does, and what a person must do, as sentences.</param>
-public sealed record Phase(string Name, Compilation Base, ImmutableArray<Fix> Edits, ImmutableArray<string> Notes)
+public sealed record Phase(string Name, CompiledInventory Base, ImmutableArray<Fix> Edits, ImmutableArray<string> Notes)
 {
     /// <summary>The edited inventory. Comments and layout stay the same.</summary>
     public Compilation Compile() => Base.Edit(file => Fixes.Apply(file, Edits));

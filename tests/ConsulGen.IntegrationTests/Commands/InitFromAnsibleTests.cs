@@ -228,7 +228,7 @@ public sealed class InitFromAnsibleTests : IDisposable
 
     private Topology Compile(string inventory)
     {
-        return Inputs.CompileFiles([Read(_scratch[inventory])], "prod", read: (path, _) => new(Read(path))).Topology!;
+        return Inputs.CompileFiles([Read(_scratch[inventory])], "prod", read: (path, _) => new(Read(path))).Topology;
 
         static SourceText Read(string path) => new(path, File.ReadAllText(path));
     }

@@ -54,7 +54,7 @@ public sealed class SecretsTests : SecretsFixture
         Assert.True(ran.ExitCode == 0, ran.Error);
         var values = Files().Values.SelectMany(text => SecretValue().Matches(text)).Select(m => m.Value).ToList();
         Assert.Equal(values.Distinct(), values);
-        var topology = Inputs.CompileFile(path).Topology!;
+        var topology = Inputs.CompileFile(path).Topology;
         foreach (var host in topology.Hosts)
             foreach (var copy in topology.RequiredSecrets.For(host))
             {
@@ -137,7 +137,7 @@ public sealed class SecretsTests : SecretsFixture
             + "prometheus: { scrape_agents: true }\n"
             + Edit(Separate, "tls: {}", "tls: { https: true }");
         var scrape = Inputs.Build(inventory).Text("prometheus/prometheus.yml");
-        Assert.All(Inputs.Compile(inventory).Topology!.RequiredSecrets.Clusters, cluster =>
+        Assert.All(Inputs.Compile(inventory).Topology.RequiredSecrets.Clusters, cluster =>
         {
             var path = $"/etc/prometheus/consul-inventory/consul-client-{cluster.Directory}.pem";
             Assert.Contains(new SecretCopy(new("prometheus.pem"), path), cluster.Prometheus);
@@ -298,7 +298,7 @@ public sealed class SecretsTests : SecretsFixture
               checks: [{ name: disk, ttl: 10s }]
             {{Hosts}}
             """;
-        var tokens = Inputs.Compile(inventory).Topology!.RequiredSecrets.Acl[0].Tokens;
+        var tokens = Inputs.Compile(inventory).Topology.RequiredSecrets.Acl[0].Tokens;
         var defaults = tokens.Where(t => t.Name.EndsWith(".default", StringComparison.Ordinal));
         Assert.All(defaults, t => Assert.Equal(("dns", 0), (string.Join(' ', t.Policies), t.NodeIdentities.Count)));
         Assert.Superset(
@@ -435,7 +435,7 @@ public sealed class SecretsTests : SecretsFixture
         Assert.Null(FindMeshCaSecrets(Secured));
 
         static JsonNode? FindMeshCaSecrets(string inventory) =>
-            JsonNode.Parse(ContractWriter.Write(Inputs.Compile(inventory).Topology!))!["clusters"]![0]![
+            JsonNode.Parse(ContractWriter.Write(Inputs.Compile(inventory).Topology))!["clusters"]![0]![
                 "mesh_ca_secrets"
             ];
     }

@@ -46,7 +46,7 @@ public class AgreementTests
         var (old, next) = (Compile(inventory.Yaml("info")), Compile(inventory.Yaml("warn")));
         // An even number of servers is the only allowed error.
         Assert.DoesNotContain(old.Findings, f => f.Severity == Severity.Error && f.Rule != EvenCount);
-        var topology = old.Topology!;
+        var topology = old.Topology;
 
         foreach (var datacenter in topology.Datacenters)
         {

@@ -53,7 +53,7 @@ public sealed class SameMeaningTests
         var before = Compile(inventory);
         var files = Files(before);
         foreach (
-            var rewrite in Rewrites(inventory, before.Topology!)
+            var rewrite in Rewrites(inventory, before.Topology)
                 .Where(r => r.Kind is "newer" or "older" or "older-of-one")
         )
         {
@@ -69,7 +69,7 @@ public sealed class SameMeaningTests
             Inputs
                 .Built(compilation, vendor: true)
                 .Files.Where(f => !f.Path.Contains("/rootfs/etc/consul", StringComparison.Ordinal))
-                .Where(f => !compilation.Topology!.Agents.Any(agent => IsConfigOf(agent, f.Path)))
+                .Where(f => !compilation.Topology.Agents.Any(agent => IsConfigOf(agent, f.Path)))
                 .Where(f => Path.GetFileName(f.Path) is not ("install.conf" or "secrets.json" or "manifest.json"))
                 .Where(f => f.Path != "deploy/source.json") // It is the inventory, as it was spelled.
                 .ToDictionary(f => f.Path, f => f.Text);
@@ -92,7 +92,7 @@ public sealed class SameMeaningTests
             return differences;
         if (release is not null)
             Below(inventory, "consul")["version"] = release;
-        if (Compile(inventory) is not { Topology: { Agents.IsEmpty: false } topology } before)
+        if (Compile(inventory) is not CompiledInventory { Topology: { Agents.IsEmpty: false } topology } before)
             return differences;
         foreach (var kind in Rewrites(inventory, topology).GroupBy(r => r.Kind))
         {

@@ -25,7 +25,7 @@ public class BootOrderTests
     [MemberData(nameof(Examples))]
     public void no_example_has_an_ordering_cycle(string example)
     {
-        foreach (var units in ListUnits(ExampleBundles.Compile(example).Topology!))
+        foreach (var units in ListUnits(ExampleBundles.Compile(example).Topology))
             Assert.Equal("", FindCycles(units));
     }
 
@@ -71,7 +71,7 @@ public class BootOrderTests
             """
         );
         Assert.DoesNotContain(compilation.Findings, finding => finding.Severity == Severity.Error);
-        return compilation.Topology!;
+        return compilation.Topology;
     }
 
     /// <summary>The units and drop-ins of one host for each different list of their paths.</summary>

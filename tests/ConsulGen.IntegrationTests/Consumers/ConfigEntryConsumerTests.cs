@@ -72,7 +72,7 @@ public class ConfigEntryConsumerTests
     private static List<string> Entries()
     {
         var compiled = Inputs.CompileFile(Repository.PathOf("tests/ConsulGen.UnitTests/Cases/lint/config-entries.yml"));
-        var agent = (compiled.Topology ?? throw new InvalidOperationException("nothing was read")).Agents[0];
+        var agent = compiled.Topology.Agents[0];
         return agent.Config.At("config_entries", "bootstrap") is ListValue list
             ?
             [

@@ -7,7 +7,7 @@ public sealed class LiveExposureTests
     [ConsulSince("1.21.4")]
     public void a_stranger_can_do_what_the_model_says(string version)
     {
-        var topology = Inputs.CompileFile(Repository.PathOf("tests/lab/scenarios/strangers.yml")).Topology!;
+        var topology = Inputs.CompileFile(Repository.PathOf("tests/lab/scenarios/strangers.yml")).Topology;
         // To listen, the stranger would have to be on the route between two hosts.
         var expected =
             from exposure in topology.Effects.Exposures

@@ -36,7 +36,7 @@ public sealed class LiveReadmeTests
             """
         );
 
-        var agents = Inputs.Compile(inventory).Topology!.Agents.Length;
+        var agents = Inputs.Compile(inventory).Topology.Agents.Length;
         CheckMembers(readme, agents, output[output.LastIndexOf("== verify", StringComparison.Ordinal)..]);
     }
 

@@ -219,7 +219,7 @@ public sealed class ScrapeJobTests : IDisposable
             "prod"
         );
         var bundle = Inputs.Built(compilation);
-        var policy = compilation.Topology!.RequiredSecrets.Acl[0].Policies.Single(p => p.Name == "prometheus");
+        var policy = compilation.Topology.RequiredSecrets.Acl[0].Policies.Single(p => p.Name == "prometheus");
         _agents.Call("s1", "acl/policy", JsonSerializer.Serialize(new { policy.Name, policy.Rules }));
         var token = _agents.Call("s1", "acl/token", """{ "Policies": [{ "Name": "prometheus" }] }""");
         File.WriteAllText(TokenFile, $"{token!["SecretID"]}");

@@ -37,7 +37,7 @@ public sealed class SecretsConsumerTests : IDisposable
     public void every_certificate_has_its_hosts_names_and_no_others()
     {
         Secrets("--new-cluster");
-        var required = Inputs.Compile(Inventory).Topology!.RequiredSecrets.Clusters[0];
+        var required = Inputs.Compile(Inventory).Topology.RequiredSecrets.Clusters[0];
         Assert.Equal(5, required.Certificates.Count);
         Assert.All(required.Certificates, certificate =>
         {
@@ -150,7 +150,7 @@ public sealed class SecretsConsumerTests : IDisposable
 
         Assert.Contains("created     5 certificates", Secrets(), StringComparison.Ordinal);
         Assert.Equal("", Secrets("--quiet"));
-        foreach (var certificate in Inputs.Compile(Inventory).Topology!.RequiredSecrets.Clusters[0].Certificates)
+        foreach (var certificate in Inputs.Compile(Inventory).Topology.RequiredSecrets.Clusters[0].Certificates)
         {
             var file = $"{Keys}/{certificate.Path}";
             Openssl("verify", "-CAfile", Ca, file);
@@ -164,7 +164,7 @@ public sealed class SecretsConsumerTests : IDisposable
     public void certificates_of_openssl_can_stay()
     {
         Secrets("--new-cluster");
-        var certificate = Inputs.Compile(Inventory).Topology!.RequiredSecrets.Clusters[0].Certificates[0];
+        var certificate = Inputs.Compile(Inventory).Topology.RequiredSecrets.Clusters[0].Certificates[0];
         var (file, key) = ($"{Keys}/{certificate.Path}", $"{Keys}/{certificate.KeyPath}");
         var config = _directory.Write("agent.conf", $"[agent]\nsubjectAltName={string.Join(',', certificate.Names)}\n");
         Openssl(
@@ -211,7 +211,7 @@ public sealed class SecretsConsumerTests : IDisposable
     [ConditionalFact(Needs.Time, "openssl")]
     public void the_next_run_finishes_what_a_killed_one_began()
     {
-        var certificates = Inputs.Compile(Inventory).Topology!.RequiredSecrets.Clusters[0].Certificates;
+        var certificates = Inputs.Compile(Inventory).Topology.RequiredSecrets.Clusters[0].Certificates;
         var half = 0;
         for (var delay = 0; delay < 10; delay++)
         {

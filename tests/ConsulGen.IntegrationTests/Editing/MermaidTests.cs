@@ -24,7 +24,7 @@ public sealed class MermaidTests
     {
         var examples = Repository.Inventories.Select(name => Repository.PathOf($"inventories/{name}.yml"));
         var cases = Directory.GetFiles(Path.Join(Cases.DirectoryPath, "diagram"), "*.yml");
-        var topologies = examples.Concat(cases).Select(path => Inputs.CompileFile(path).Topology!);
+        var topologies = examples.Concat(cases).Select(path => Inputs.CompileFile(path).Topology);
         var diagrams = topologies.Select(TopologyDiagram.Draw).ToList();
 
         var charts = Parse(diagrams);
@@ -56,7 +56,7 @@ public sealed class MermaidTests
                 servers: { hosts: { style: { address: 10.0.0.1, zone: {{quoted}} } } }
                 clients: { groups: { {{quoted}}: { hosts: { web1: { address: 10.0.1.1 } } } } }
             """;
-        return TopologyDiagram.Draw(Inputs.Compile(inventory).Topology!);
+        return TopologyDiagram.Draw(Inputs.Compile(inventory).Topology);
     }
 
     private static Chart[] Parse(List<string> diagrams)

@@ -29,7 +29,7 @@ public sealed class FuzzTests
         var shared = 0;
         Fuzz.Check(seed => new RandomInventory(seed).Text(), (_, text) =>
         {
-            if (Compile(text) is not { HasErrors: false, Topology: { } topology })
+            if (Compile(text) is not CompiledInventory { HasErrors: false, Topology: { } topology })
                 return;
             foreach (var agent in topology.Agents.Where(a => topology.Alike.GroupOf(a) is not null))
             {

@@ -80,7 +80,7 @@ public sealed partial class InjectionTests
             return false;
 
         // A value can have several lines in the user's own file, where only the user knows the syntax.
-        var hosts = Inputs.Compile(write(hostileText)).Topology!.Hosts;
+        var hosts = Inputs.Compile(write(hostileText)).Topology.Hosts;
         var ownFiles = hosts.SelectMany(host => host.CustomFiles, (host, own) => $"{host.BundlePath}/rootfs{own.Path}");
         var skipped = hostileText.Contains('\n', StringComparison.Ordinal) ? ownFiles.ToHashSet() : [];
         Compare([.. files.Where(IsCompared)], [.. hostile.Files.Where(IsCompared)], hostileText);

@@ -21,8 +21,8 @@ public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
     [Fact]
     public void no_ordinary_mistake_crashes_the_gate()
     {
-        var options = new CheckOptions { Base = "HEAD", Output = _scratch["output"], Today = "2027-01-01" };
-        var gate = new Gate(options, git: null, Silent);
+        var settings = new GateSettings(_scratch["output"], "2027-01-01", Severity.Error, DetailedExitCode: false);
+        var gate = new Gate(settings, Silent);
         var crashes = new Dictionary<string, string>();
         var outcomes = new List<string>();
         foreach (var path in ChooseInventories())
@@ -55,7 +55,7 @@ public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
 
     private static string DescribeOutcome(Compilation inventory)
     {
-        if (inventory.Topology is null)
+        if (inventory is UnreadableInput)
             return "unreadable";
         return inventory.HasErrors ? "has errors" : "built";
     }

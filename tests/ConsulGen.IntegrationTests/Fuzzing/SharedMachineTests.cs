@@ -28,7 +28,7 @@ public sealed partial class SharedMachineTests
             if (compilation.Build(new DeployEmitter(), vendor: true) is not { } bundle)
                 continue;
             built++;
-            var machines = compilation.Topology!.Hosts.ToDictionary(h => h.BundlePath, h => h.Address);
+            var machines = compilation.Topology.Hosts.ToDictionary(h => h.BundlePath, h => h.Address);
             var files = bundle
                 .Files.Where(f => f.Path.Contains("/rootfs/", StringComparison.Ordinal))
                 .Select(f => (DirectoryPath: f.Path[..f.Path.IndexOf("/rootfs/", StringComparison.Ordinal)], File: f))

@@ -63,7 +63,7 @@ public sealed class RestartSettingsTests
         var inventories = Cases.Change("plan", name);
         var former = Inputs.Compile(inventories.Old, name);
         var latter = Inputs.Compile(inventories.New, name);
-        if (former.Topology is not { } old || latter.Topology is not { } next)
+        if (former is not ResolvedInput { Topology: var old } || latter is not ResolvedInput { Topology: var next })
             return;
         var change = TopologyDifference.Compare(old, next, withFiles: !former.HasErrors && !latter.HasErrors);
         Assert.All(

@@ -99,7 +99,7 @@ public sealed class BundleLawTests
                 var next = RiskPage.Compile("new.yml", WriteInventory(version, key, after));
                 if (old.HasErrors || next.HasErrors || Planner.CreatePlan(old, next) is not { } plan)
                     continue;
-                var keepsTokensInMemory = old.Topology!.Agents.Concat(next.Topology!.Agents)
+                var keepsTokensInMemory = old.Topology.Agents.Concat(next.Topology.Agents)
                     .All(agent => agent.Acl is { DeniesByDefault: true, HasToken: false, PersistsTokens: false });
                 if (plan.Verdict == Verdict.Blocked || !keepsTokensInMemory)
                     continue;

@@ -19,7 +19,7 @@ public class ScheduleTests
                 if (!plan.Errors.IsEmpty)
                     continue;
                 checkedPlans++;
-                var stages = Schedule.Create(plan.Change, new ClusterObjects(plan.Change));
+                var stages = Schedule.Create(plan.Change, plan.Change.Objects);
                 var actions = stages.SelectMany(s => s.Hosts, (s, host) => (host, s.Action)).ToList();
                 foreach (var agent in plan.Change.Agents)
                 {
@@ -48,7 +48,7 @@ public class ScheduleTests
             if (!plan.Errors.IsEmpty || !plan.OldErrors.IsEmpty)
                 continue;
             // Many random changes are blocked, and such a plan leaves out its order.
-            var stages = Schedule.Create(plan.Change, new ClusterObjects(plan.Change));
+            var stages = Schedule.Create(plan.Change, plan.Change.Objects);
             var orderedHosts = stages.SelectMany(stage => stage.Hosts).ToList();
             foreach (var agent in plan.Change.Agents)
             {
@@ -157,7 +157,7 @@ public class ScheduleTests
     private static string DescribeStartsAndStops(ChangePlan plan)
     {
         var stages =
-            from stage in Schedule.Create(plan.Change, new ClusterObjects(plan.Change))
+            from stage in Schedule.Create(plan.Change, plan.Change.Objects)
             where stage.Action is StageAction.Bootstrap or StageAction.Add or StageAction.Restart or StageAction.Remove
             select $"{stage.Action} {string.Join(' ', stage.Hosts.Select(host => host.Name))}";
         return string.Join(", ", stages);

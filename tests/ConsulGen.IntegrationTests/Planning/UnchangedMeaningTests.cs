@@ -15,7 +15,7 @@ public sealed class UnchangedMeaningTests
     {
         var version = ConsulVersion.Parse(release) ?? ConsulVersion.Oldest;
         var silent = Inventory(release, "{}", "{}");
-        var derived = Inputs.Compile(silent).Topology?.Agents.First(a => a.IsServer).Config
+        var derived = Inputs.Compile(silent).Topology.Agents.First(a => a.IsServer).Config
             ?? throw new InvalidOperationException(silent);
         var defaults = new List<(AgentKey Key, string Value)>();
         foreach (

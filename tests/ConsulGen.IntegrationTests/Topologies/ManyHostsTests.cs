@@ -58,8 +58,7 @@ public class ManyHostsTests
                     clients: { hosts: { c: { address: 10.0.1.1 } } }
                 """
             )
-            .Topology?.Agents
-            ?? [];
+            .Topology.Agents;
         Assert.Equal(201, agents.Length);
         Assert.All(agents, agent =>
         {

@@ -33,7 +33,7 @@ public sealed class AddressTemplateTests : IDisposable
         Assert.True(lint.ExitCode == 0, lint.Out);
 
         CurrentDirectory.Run(_scratch.Path, "import", "agent", "-o", "prod.yml");
-        var imported = Inputs.Compile(File.ReadAllText(_scratch["prod.yml"])).Topology!;
+        var imported = Inputs.Compile(File.ReadAllText(_scratch["prod.yml"])).Topology;
         Assert.Equal(template, imported.Agents.Single(agent => agent.IsManaged).Config.Text("client_addr"));
     }
 

@@ -87,7 +87,7 @@ public class ExplainTests
         var inventory = Inputs.CompileFiles([example], "prod", read: (path, _) => new(new(path, files[path])));
 
         Assert.Matches("(?s)Ansible.*Terraform.*group, output, where", page[0]);
-        Assert.Equal(["s1", "db1", "web1"], inventory.Topology!.Agents.Select(agent => agent.Name));
+        Assert.Equal(["s1", "db1", "web1"], inventory.Topology.Agents.Select(agent => agent.Name));
     }
 
     /// <summary>The output replaces a line feed inside of one <c>WriteLine</c> by a question mark.</summary>

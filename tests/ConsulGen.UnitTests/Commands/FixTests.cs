@@ -138,7 +138,7 @@ public sealed class FixTests : IDisposable
 
         var second = Inputs.Compile(result.Text);
         Assert.Equal(0, Assert.Single(Fixer.Run(second)).Count);
-        Assert.NotNull(second.Topology);
+        Assert.IsType<CompiledInventory>(second);
         // A single pass fixes everything here, so only findings without a fix are left.
         Assert.Equal(first.Findings.Count(f => f.Fix is null), second.Findings.Length);
         Assert.Equal(first.Findings.Where(f => f.Fix is null).Select(Words), second.Findings.Select(Words));

@@ -69,7 +69,7 @@ public sealed class HostsFromTests : IDisposable
     {
         var compilation = Compile(clients);
         Assert.False(compilation.HasErrors, string.Join('\n', compilation.Findings.Select(Inputs.Show)));
-        var hosts = compilation.Topology!.Datacenters[0].Clients.Select(h => $"{h.Name}={h.Address}{h.Zone}");
+        var hosts = compilation.Topology.Datacenters[0].Clients.Select(h => $"{h.Name}={h.Address}{h.Zone}");
         Assert.Equal(expected, string.Join(' ', hosts));
     }
 
@@ -159,7 +159,7 @@ public sealed class HostsFromTests : IDisposable
 
         var inventory = Inputs.CompileFiles([new("a.yml", Yaml)], "a", read: (path, _) => new(new(path, Ansible)));
 
-        var w2 = inventory.Topology!.Agents.Single(agent => agent.Name == "w2");
+        var w2 = inventory.Topology.Agents.Single(agent => agent.Name == "w2");
         Assert.Equal(("own", "1"), (w2.Zone, $"{w2.Vars()["a"]}"));
         Assert.False(inventory.HasErrors);
         Assert.Contains(

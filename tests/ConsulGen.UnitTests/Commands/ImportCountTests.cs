@@ -80,7 +80,8 @@ public class ImportCountTests
     private static List<string> Vanished(List<SourceText> files)
     {
         var import = ImportResult.FromFiles(files);
-        var topology = Inputs.CompileFiles([new SourceText("new.yml", import.Inventory)], "new").Topology;
+        var compilation = Inputs.CompileFiles([new SourceText("new.yml", import.Inventory)], "new");
+        var topology = (compilation as CompiledInventory)?.Topology;
         Assert.True(topology is not null || import.Hosts == 0, import.Inventory);
         var known = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var agent in topology?.Agents ?? [])

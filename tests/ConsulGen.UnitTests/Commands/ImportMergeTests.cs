@@ -72,5 +72,5 @@ public sealed class ImportMergeTests
         return ImportResult.FromFiles(files, ConsulVersion.Parse(version));
     }
 
-    private static Topology Compile(ImportResult import) => Inputs.Compile(import.Inventory).Topology!;
+    private static Topology Compile(ImportResult import) => Inputs.Compile(import.Inventory).Topology;
 }

@@ -154,7 +154,7 @@ public sealed class ImportObjectsTests
             "prod",
             read: (path, _) => new FileResult(new SourceText(path, inventory.Files[path]))
         );
-        Assert.Equal([("dc2", value)], compilation.Topology!.KvPairs.Select(pair => (pair.Datacenter, pair.Value)));
+        Assert.Equal([("dc2", value)], compilation.Topology.KvPairs.Select(pair => (pair.Datacenter, pair.Value)));
     }
 
     [Fact]

@@ -27,7 +27,7 @@ public class ImportProblemTests
                 Inventory = Regex.Replace(Inventory, "# consulgen:todo .* Consul version .*", ""),
             };
 
-        public Agent this[string name] => Compilation.Topology!.Agents.Single(a => a.Name == name);
+        public Agent this[string name] => Compilation.Topology.Agents.Single(a => a.Name == name);
     }
 
     private static Result Import(params (string Path, string Text)[] files)
@@ -119,7 +119,7 @@ public class ImportProblemTests
         const string Token = "\"5f0c1a6e-3b7d-4c58-9e21-7a4d8b6f0c33\"";
         var tokens = $"tokens {{ initial_management = {Token} agent = {Token} default = {Token} }}";
         var import = Import(("a.hcl", $"{Server}acl {{ enabled = true default_policy = \"deny\" {tokens} }}"));
-        Assert.Equal(["initial_management_token"], import.Compilation.Topology!.Secrets.Keys);
+        Assert.Equal(["initial_management_token"], import.Compilation.Topology.Secrets.Keys);
         Assert.Contains(import.Compilation.Findings, f => f.Rule == "default-token-is-management");
     }
 
@@ -150,7 +150,7 @@ public class ImportProblemTests
     {
         const string Config = "server = true\nbootstrap_expect = 1\ndatacenter = ";
         var result = Import(("a/server/c.hcl", Config + "\"a\""), ("b/server/c.hcl", Config + "\"b\""));
-        Assert.Empty(result.Compilation.Topology!.SharedMachines);
+        Assert.Empty(result.Compilation.Topology.SharedMachines);
     }
 
     [Theory]

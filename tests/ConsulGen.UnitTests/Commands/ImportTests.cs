@@ -56,7 +56,7 @@ public class ImportTests
 
         static string[] ListDirectives(string yaml)
         {
-            var agent = Inputs.Compile(yaml).Topology!.Agents.Single();
+            var agent = Inputs.Compile(yaml).Topology.Agents.Single();
             var directives = agent.Systemd.Map("Service").Entries.Concat(agent.Supervisor.Entries);
             return [.. directives.Select(directive => $"{directive.Key}={directive.Value.Texts().Single()}")];
         }
@@ -182,7 +182,7 @@ public class ImportTests
 
         var import = ImportResult.FromFiles(files);
         var compilation = Inputs.CompileFiles([new SourceText("new.yml", import.Inventory)], "new");
-        Assert.NotNull(compilation.Topology);
+        Assert.IsType<CompiledInventory>(compilation);
         var answers = new Dictionary<ImportedHost, Observation<JsonNode>>();
         Assert.Empty(ImportVerification.Run(import, compilation.Topology, answers).Differences);
     }
@@ -235,7 +235,7 @@ public class ImportTests
                 continue;
             var compilation = Inputs.CompileFiles([new SourceText("new.yml", import.Inventory)], "new");
             Assert.True(
-                compilation.Topology is not null,
+                compilation is CompiledInventory,
                 string.Join('\n', compilation.Findings.Select(Inputs.Show)) + import.Inventory
             );
         }

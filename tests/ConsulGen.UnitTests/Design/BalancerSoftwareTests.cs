@@ -28,7 +28,7 @@ public sealed class BalancerSoftwareTests
     [Fact]
     public void the_case_no_defaults_has_a_load_balancer_that_runs_it()
     {
-        var topology = Inputs.Compile(Cases.Inventory("emit", "no-defaults")).Topology!;
+        var topology = Inputs.Compile(Cases.Inventory("emit", "no-defaults")).Topology;
         Assert.Empty(Names.Except(topology.LoadBalancers.Select(balancer => balancer.Software)));
     }
 }

@@ -31,7 +31,7 @@ public sealed class CompilerExampleTests
         foreach (var finding in compilation.Findings)
             output.WriteLine($"line {finding.Span.Line}: {finding.Rule}: {finding.Message}");
 
-        if (compilation.Build() is not { } bundle)
+        if (compilation is not CompiledInventory inventory || inventory.Build() is not { } bundle)
             return; // The inventory has errors.
         for (var part = 0; part < bundle.Parts; part++)
             foreach (var file in bundle.Part(part))

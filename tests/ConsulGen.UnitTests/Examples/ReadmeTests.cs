@@ -80,7 +80,7 @@ public class ReadmeTests
                 }
             }
 
-            return TopologyDiagram.Draw(Inputs.Compile(string.Join('\n', lines)).Topology!);
+            return TopologyDiagram.Draw(Inputs.Compile(string.Join('\n', lines)).Topology);
         }
     }
 

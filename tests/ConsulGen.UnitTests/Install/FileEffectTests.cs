@@ -31,7 +31,7 @@ public class FileEffectTests
     private static Dictionary<string, HostFile> ListFiles(string keys)
     {
         const string Hosts = "datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }";
-        var topology = Inputs.Compile($"{keys}\n{Hosts}").Topology!;
+        var topology = Inputs.Compile($"{keys}\n{Hosts}").Topology;
         return BundleBuilder.PlacedFiles(topology.Agents.Single(), topology).ToDictionary(f => f.Path);
     }
 }

@@ -24,7 +24,7 @@ public sealed class AnsibleHabitTests
         var inventory = Inputs.Compile($"{Anchors}agent: {{ node_meta: {meta} }}{Servers}");
 
         Assert.Empty(inventory.Findings);
-        var entries = inventory.Topology!.Agents[0].Config.Map("node_meta").Entries;
+        var entries = inventory.Topology.Agents[0].Config.Map("node_meta").Entries;
         Assert.Equal(expected, string.Join(' ', entries.Select(entry => $"{entry.Key}={entry.Value}")));
     }
 
@@ -66,10 +66,10 @@ public sealed class AnsibleHabitTests
 
         Assert.False(inventory.HasErrors, string.Join('\n', inventory.Findings.Select(Inputs.Show)));
         Assert.Equal(expected, Describe(inventory));
-        Assert.Equal(expected, Describe(inventory.CompileDeployed(inventory.Source!.Text)!));
+        Assert.Equal(expected, Describe(inventory.CompileDeployed(inventory.Source.Text)!));
 
         static string Describe(Compilation one) =>
-            string.Join(' ', one.Topology!.Datacenters[0].Clients.Select(web => $"{web.Address[^1]}{web.Zone}"));
+            string.Join(' ', one.Topology.Datacenters[0].Clients.Select(web => $"{web.Address[^1]}{web.Zone}"));
     }
 
     [Theory]
@@ -88,7 +88,7 @@ public sealed class AnsibleHabitTests
     {
         var old = SecuredCluster.Compile("nginx: { deny: 10.9.0.0/16, allow: all }");
         var next = SecuredCluster.Compile("nginx: { allow: all, deny: 10.9.0.0/16 }");
-        var deployed = next.CompileDeployed(old.Source!.Text);
+        var deployed = next.CompileDeployed(old.Source.Text);
 
         Assert.Equal(Verdict.NotChecked, Planner.CreatePlan(deployed, next)!.Verdict);
         Assert.Equal(Verdict.NoChange, Planner.CreatePlan(deployed, old)!.Verdict);
@@ -127,7 +127,7 @@ public sealed class AnsibleHabitTests
         var file = new SourceText("a.json", Export);
         var inventory = Inputs.CompileFiles([new("a.yml", Yaml)], "a", read: (_, _) => new(file));
 
-        Assert.Equal("10.0.1.1", Assert.Single(inventory.Topology!.Agents).Address);
+        Assert.Equal("10.0.1.1", Assert.Single(inventory.Topology.Agents).Address);
     }
 
     [Theory]

@@ -31,7 +31,7 @@ public sealed class HostVariablesTests
     private static string ShowVars(Compilation compilation, string host)
     {
         Assert.False(compilation.HasErrors, string.Join('\n', compilation.Findings.Select(Inputs.Show)));
-        var vars = compilation.Topology!.Hosts.Single(one => one.Name == host).Vars();
+        var vars = compilation.Topology.Hosts.Single(one => one.Name == host).Vars();
         return JsonNode.Parse(JsonWriter.Write(vars))!.ToJsonString();
     }
 

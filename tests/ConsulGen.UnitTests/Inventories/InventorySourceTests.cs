@@ -47,7 +47,7 @@ public sealed class InventorySourceTests
     {
         var old = Inputs.Compile($"agent: {{ encrypt: \"{Key}\" }}\n{Servers}");
         var next = Inputs.Compile($"agent: {{ encrypt: \"A{Key[1..]}\" }}\n{Servers}");
-        var source = old.Source!.Text;
+        var source = old.Source.Text;
 
         Assert.DoesNotContain(Key[..8], source, StringComparison.Ordinal);
         Assert.Empty(Planner.CreatePlan(old.CompileDeployed(source), old)!.Changes);
@@ -65,8 +65,8 @@ public sealed class InventorySourceTests
     [Fact]
     public void ignores_comments_and_quotes() =>
         Assert.Equal(
-            Inputs.Compile(Servers).Source!.Text,
-            Inputs.Compile("# a comment\n" + Regex.Replace(Servers, @"1\.21\.4", "'$0'")).Source!.Text
+            Inputs.Compile(Servers).Source.Text,
+            Inputs.Compile("# a comment\n" + Regex.Replace(Servers, @"1\.21\.4", "'$0'")).Source.Text
         );
 
     [Theory]
@@ -77,9 +77,9 @@ public sealed class InventorySourceTests
 
     private static void AssertSameBundle(Compilation inventory)
     {
-        var deployed = inventory.CompileDeployed(inventory.Source!.Text);
+        var deployed = inventory.CompileDeployed(inventory.Source.Text);
         Assert.NotNull(deployed);
-        var restored = BundleBuilder.Build(deployed.Topology!, new DeployEmitter(), vendor: true);
+        var restored = BundleBuilder.Build(deployed.Topology, new DeployEmitter(), vendor: true);
         Assert.Equal(ListFiles(Inputs.Built(inventory, vendor: true)), ListFiles(restored));
 
         // The README names the inventory's file.

@@ -143,7 +143,7 @@ public sealed class KeyEffectTests
             where file.Path is not ("deploy/source.json" or Manifest.FileName)
             where !file.Path.EndsWith(".py", StringComparison.Ordinal)
             select $"{file.Path}\n{file.Text}";
-        var secrets = inventory.Topology?.RequiredSecrets.Clusters.SelectMany(cluster => cluster.Values) ?? [];
+        var secrets = inventory.Topology.RequiredSecrets.Clusters.SelectMany(cluster => cluster.Values);
         return string.Join('\n', [.. findings, .. files, .. secrets.Select(secret => $"{secret.Kind}")]);
     }
 }

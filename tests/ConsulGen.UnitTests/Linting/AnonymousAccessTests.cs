@@ -162,7 +162,7 @@ public sealed class AnonymousAccessTests
             {{rest}}
             """;
         var compilation = Inputs.CompileFiles([new SourceText("a.yml", inventory)], "a", profile);
-        Assert.NotNull(compilation.Topology);
+        Assert.IsType<CompiledInventory>(compilation);
         return [.. compilation.Findings];
     }
 }

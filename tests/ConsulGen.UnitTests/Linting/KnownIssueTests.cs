@@ -42,7 +42,7 @@ public sealed class KnownIssueTests
         const string keys =
             "agent: { verify_server_hostname: true, verify_outgoing: true, ca_file: /c/ca, cert_file: /c/s, key_file: "
             + "/c/k }";
-        var topology = Compile(version, keys).Topology!;
+        var topology = Compile(version, keys).Topology;
         var issue = Affecting(version, keys).First(i => IsOf("Any client with a certificate", i));
         Assert.Equal(
             $"It is fixed upstream in Consul {fixedIn}. Upgrade, unless your vendor has backported the fix.",
@@ -89,7 +89,7 @@ public sealed class KnownIssueTests
 
     private static List<KnownIssue> Affecting(string version, string keys)
     {
-        var topology = Compile(version, keys).Topology ?? throw new InvalidDataException(keys);
+        var topology = Compile(version, keys).Topology;
         return
         [
             .. from datacenter in topology.Datacenters

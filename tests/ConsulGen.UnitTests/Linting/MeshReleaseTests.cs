@@ -26,7 +26,7 @@ public sealed class MeshReleaseTests
     [InlineData("true", "")]
     public void only_the_token_of_such_a_proxy_gets_the_right_and_only_on_request(string acl, string expected)
     {
-        var topology = CompileProxy("2.0.3", acl, Tracing).Topology!;
+        var topology = CompileProxy("2.0.3", acl, Tracing).Topology;
         var objects = Assert.Single(topology.RequiredSecrets.Acl);
         var resolver = new TokenResolver(objects, topology);
 

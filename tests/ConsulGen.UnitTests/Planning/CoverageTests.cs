@@ -14,10 +14,10 @@ public sealed class CoverageTests
     [InlineData("config_entries.service-resolver.novel")]
     public void a_key_that_no_rule_knows_is_not_judged(string key)
     {
-        var topology = SecuredCluster.Compile().Topology!;
+        var topology = SecuredCluster.Compile().Topology;
         var web = topology.Datacenters[0].Clients[0].Services[0].Definition;
         var difference = new Difference(key, key, 1, 2) { OldOwner = web, NewOwner = web };
-        Assert.False(UncheckedChanges.IsJudged(difference, new TopologyChange(topology, topology, [], [])));
+        Assert.False(UncheckedChanges.IsJudged(difference, new TopologyChange(topology, topology, HostChanges.None)));
     }
 
     [Fact]

@@ -200,7 +200,7 @@ public sealed class JudgmentTests
     {
         var old = SecuredCluster.Compile(before);
         var next = SecuredCluster.Compile(before, after, OneServer);
-        var deployed = next.CompileDeployed(old.Source!.Text);
+        var deployed = next.CompileDeployed(old.Source.Text);
 
         Assert.Equal(isBlocked, Planner.CreatePlan(old, next)!.Verdict == Verdict.Blocked);
         Assert.Equal(isBlocked, Planner.CreatePlan(deployed, next)!.Verdict == Verdict.Blocked);

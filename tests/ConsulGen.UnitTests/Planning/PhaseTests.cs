@@ -126,7 +126,7 @@ public sealed class PhaseTests
         var to = Compile(Inventory(next, Agents));
         Assert.Contains(RiskPage.Plan(Inventory(old, Agents), Inventory(next, Agents)).Risks, NeedsPhases);
 
-        var phases = transition.Phases(from, to);
+        var phases = transition.Phases(from.Compiled, to.Compiled);
 
         Assert.Null(phases.Problem);
         var before = from;

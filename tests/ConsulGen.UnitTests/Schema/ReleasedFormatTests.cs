@@ -45,9 +45,9 @@ public sealed class ReleasedFormatTests
         {
             var deployed = Current.CompileDeployed(sample)!;
             Assert.False(deployed.HasErrors);
-            Assert.Equal(6, deployed.Topology!.Hosts.Count());
+            Assert.Equal(6, deployed.Topology.Hosts.Count());
             if (ReadFormat(sample) == InventorySource.OwnFormat)
-                Assert.Equal(sample, deployed.Source!.Text);
+                Assert.Equal(sample, deployed.Source.Text);
         }
     }
 
@@ -66,7 +66,7 @@ public sealed class ReleasedFormatTests
     public void identities_have_the_form_of_the_newest_records()
     {
         var directory = Repository.PathOf("tests/formats/e27e121b3");
-        var hosts = Current.CompileDeployed(File.ReadAllText($"{directory}/source.json"))!.Topology!.Hosts;
+        var hosts = Current.CompileDeployed(File.ReadAllText($"{directory}/source.json"))!.Topology.Hosts;
         Assert.All(
             ["server1", "web1", "lb1"],
             name =>

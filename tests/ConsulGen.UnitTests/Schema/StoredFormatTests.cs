@@ -40,10 +40,10 @@ public sealed class StoredFormatTests
         foreach (var deployed in samples.Select(Current.CompileDeployed))
         {
             Assert.False(deployed!.HasErrors);
-            Assert.Equal(5, deployed.Topology!.Datacenters.Single().Servers.Length);
+            Assert.Equal(5, deployed.Topology.Datacenters.Single().Servers.Length);
         }
 
-        Assert.Equal(samples[^1], Current.CompileDeployed(samples[^1])!.Source!.Text);
+        Assert.Equal(samples[^1], Current.CompileDeployed(samples[^1])!.Source.Text);
         var newer = JsonNode.Parse(samples[^1])!;
         newer["format"] = InventorySource.OwnFormat + 1;
         Assert.Null(Current.CompileDeployed(newer.ToJsonString()));

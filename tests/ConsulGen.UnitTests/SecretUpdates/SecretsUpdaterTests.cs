@@ -362,7 +362,7 @@ public sealed class SecretsUpdaterTests
                 servers: { hosts: { server1: { address: 10.0.0.1 } } }
                 clients: { hosts: { {{hosts}} } }
             """;
-        return Inputs.Compile(yaml).Topology!;
+        return Inputs.Compile(yaml).Topology;
     }
 
     private static SecretsRequest Step(RotationStep step, string name) => Request with { Step = step, Names = [name] };

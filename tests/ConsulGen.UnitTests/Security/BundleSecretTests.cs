@@ -83,7 +83,7 @@ public sealed class BundleSecretTests
         AssertMergedFilesHaveSettings(Inputs.Compile(Write($"secrets: {{ s: {{ env: S }} }}\nagent: {{ {keys} }}")));
 
     private static void AssertMergedFilesHaveSettings(Compilation inventory) =>
-        Assert.All(inventory.Topology!.Agents, agent =>
+        Assert.All(inventory.Topology.Agents, agent =>
         {
             var secrets = SecretSplit.SecretsOf(agent with { Services = [] });
             var merged = ConfigMerge.Merge([SecretSplit.WithoutSecrets(agent.Config), secrets]);

@@ -125,7 +125,7 @@ public sealed class ExposureTests
         var after = Inputs.CompileExactly(Write(top + help.Split('`')[1]));
 
         Assert.DoesNotContain(after.Findings, finding => finding.Severity == Severity.Error);
-        Assert.True(ValueComparison.AreEqual(before.Topology!.Agents[0].Config, after.Topology!.Agents[0].Config));
+        Assert.True(ValueComparison.AreEqual(before.Topology.Agents[0].Config, after.Topology.Agents[0].Config));
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class ExposureTests
         Assert.Empty(compilation.Findings.Select(Inputs.Show));
         Assert.Equal(
             [("port 8501 of s1", Audience.Members), ("the site on lb1", Audience.Listed)],
-            from path in compilation.Topology!.Effects.AccessPaths
+            from path in compilation.Topology.Effects.AccessPaths
             where path is { IsApi: true, Agent.Name: "s1" }
             select (path.Describe(), path.Audience)
         );

@@ -69,7 +69,7 @@ public sealed class ProtectionTests : IDisposable
             var compilation = Inputs.Compile(Hosts + mistake.Replace("%", key, StringComparison.Ordinal));
             Assert.True(
                 compilation.Findings.Any(f => f.Severity >= Severity.Warning)
-                    || compilation.Topology!.Agents.All(IsProtected[key])
+                    || compilation.Topology.Agents.All(IsProtected[key])
             );
         });
 
@@ -82,7 +82,7 @@ public sealed class ProtectionTests : IDisposable
         Assert.NotEqual(Build(Hosts), Build($"{Hosts}{key}: true"));
 
         static List<string> Build(string yaml) =>
-            [.. BundleBuilder.Build(Inputs.Compile(yaml).Topology!).Files.Select(f => f.Path + f.Text)];
+            [.. BundleBuilder.Build(Inputs.Compile(yaml).Topology).Files.Select(f => f.Path + f.Text)];
     }
 
     [Theory]
@@ -93,7 +93,7 @@ public sealed class ProtectionTests : IDisposable
     {
         var below = Inputs.Compile($"tls: {{ https: true }}\n{Hosts}      tls: {value}");
         var extending = Extend("tls: { https: true }", $"tls: {value}");
-        Assert.All([below, extending], c => Assert.Equal(hasHttps, c.Topology!.Agents[^1].Ports.Https.IsOpen));
+        Assert.All([below, extending], c => Assert.Equal(hasHttps, c.Topology.Agents[^1].Ports.Https.IsOpen));
     }
 
     [Theory]
@@ -109,7 +109,7 @@ public sealed class ProtectionTests : IDisposable
     {
         var path = Path.Join(_scratch.Path, "new", "prod.yml");
         Assert.Equal(0, Tool.Run("init", path, "--preset", preset).ExitCode);
-        Assert.All(Inputs.CompileFile(path).Topology!.Agents, agent =>
+        Assert.All(Inputs.CompileFile(path).Topology.Agents, agent =>
         {
             Assert.All(["gossip", "tls", "acl"], key => Assert.True(IsProtected[key](agent)));
             Assert.False(Listening.IsOpen(agent, "http"));

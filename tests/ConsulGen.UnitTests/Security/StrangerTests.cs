@@ -34,7 +34,7 @@ public sealed class StrangerTests
             if (compilation.Findings.Any(finding => finding.Severity == Severity.Error))
                 continue;
             built++;
-            var effects = compilation.Topology!.Effects;
+            var effects = compilation.Topology.Effects;
             foreach (var exposure in effects.Exposures)
                 Assert.True(
                     exposure.IsAllowed && Allows(settings, exposure),

@@ -58,7 +58,7 @@ public class AlikeAgentsTests
                         "web[4:5]": { address: "fd00::[4:5]", wan_address: "192.0.2.[4:5]" }
                 """
             )
-            .Topology!;
+            .Topology;
 
         Assert.All(topology.Datacenters[0].Clients, client =>
         {
@@ -100,7 +100,7 @@ public class AlikeAgentsTests
                 {{string.Join('\n', hosts)}}
                 """
             )
-            .Topology!;
+            .Topology;
         var clients = topology.Datacenters[0].Clients;
 
         Assert.Equal("h40", Assert.Single(clients, client => topology.Alike.GroupOf(client) is null).Name);
@@ -123,7 +123,7 @@ public class AlikeAgentsTests
                     clients: { hosts: { "web[1:2]": { address: "10.0.1.[1:2]" } } }
                 """
             )
-            .Topology!;
+            .Topology;
         var (secrets, web2) = (topology.RequiredSecrets, topology.Agents[^1]);
 
         Assert.NotNull(topology.Alike.GroupOf(web2));

@@ -32,7 +32,7 @@ public sealed class MonitoringTests
     [InlineData("{ source_labels: [__meta_consul_metadata_consul_version], regex: 2.*, action: keep }", "Unknown")]
     public void a_job_finds_the_targets_that_its_rules_keep(string rules, string expected)
     {
-        var topology = Compile($"jobs: {{ node: {{ tags: [metrics], relabel_configs: [{rules}] }} }}").Topology!;
+        var topology = Compile($"jobs: {{ node: {{ tags: [metrics], relabel_configs: [{rules}] }} }}").Topology;
 
         var answer = Assert.Single(topology.Effects.Lookups, lookup => lookup.Kind == LookupKind.ScrapeJob).Answer;
 

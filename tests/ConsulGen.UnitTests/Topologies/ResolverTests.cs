@@ -187,7 +187,7 @@ public class ResolverTests
                 $"consul: {{ version: 1.21.4 }}\n{top}\ndatacenters: {{ dc1: {{ servers: {{ {servers} hosts: {{ s1: {{ "
                     + $"{first} address: 10.0.0.1 }}, \"s[2:3]\": {{ address: \"10.0.0.[2:3]\" }} }} }} }} }}\n"
             )
-            .Topology!;
+            .Topology;
         Assert.Equal(
             saved,
             string.Join(' ', topology.Agents.Where(a => a.Backup is not null).Select(a => a.Name[1..]))
@@ -277,7 +277,7 @@ public class ResolverTests
                       c: { servers: { hosts: { c1: { address: 10.2.0.1 } } } }
                     """
                 )
-                .Topology?.Agents.Select(a => a.Config.Text("primary_datacenter"))
+                .Topology.Agents.Select(a => a.Config.Text("primary_datacenter"))
         );
 
     [Theory]
@@ -298,7 +298,7 @@ public class ResolverTests
                   b: { servers: { hosts: { b1: { address: 10.1.0.1 } } } }
                 """
             )
-            .Topology?.Agents.ToList()
+            .Topology.Agents.ToList()
             ?? [];
         Assert.Equal(near, FirstOf(agents[0], "retry_join"));
         Assert.Equal(far, FirstOf(agents[2], "retry_join_wan"));
@@ -316,7 +316,7 @@ public class ResolverTests
     {
         var ports = Inputs
             .Compile($"consul: {{ version: 1.18.2 }}\nport_offset: 1000\n{keys}\n" + Servers)
-            .Topology!.Agents.First()
+            .Topology.Agents.First()
             .Config.Map("ports");
         Assert.Equal((first, last), (ports.Number("sidecar_min_port"), ports.Number("sidecar_max_port")));
     }
@@ -365,7 +365,7 @@ public class ResolverTests
                       b: { servers: { hosts: { b1: { address: 10.1.0.1 } } } }
                     """
                 )
-                .Topology!.Agents,
+                .Topology.Agents,
             a => Assert.Null(a.Config["primary_datacenter"])
         );
 

@@ -22,7 +22,7 @@ public sealed class ScrapeSelectionTests
     [InlineData($"services: [], relabel_configs: [{ToPort}'(.*):80' }}]", "cart shop")]
     public void a_job_finds_the_services_that_it_selects(string keys, string expected)
     {
-        var answer = Assert.Single(Compile($"jobs: {{ a: {{ {keys} }} }}").Topology!.Effects.Lookups).Answer;
+        var answer = Assert.Single(Compile($"jobs: {{ a: {{ {keys} }} }}").Topology.Effects.Lookups).Answer;
 
         var names = answer.Instances.Select(instance => instance.Name).Distinct().Order(StringComparer.Ordinal);
         Assert.Equal(expected, answer.Outcome == Outcome.Found ? string.Join(' ', names) : $"{answer.Outcome}");
@@ -104,7 +104,7 @@ public sealed class ScrapeSelectionTests
     {
         var keys = $"scrape_agents: {agents}, address: 10.0.9.1, alerts: true, alertmanagers: [], dashboard: true";
         var compilation = Compile(keys, clientAddress: scrapesClients ? "0.0.0.0" : "127.0.0.1");
-        var topology = compilation.Topology!;
+        var topology = compilation.Topology;
         var bundle = Inputs.Built(compilation);
 
         foreach (var agent in topology.Agents)

@@ -263,7 +263,7 @@ public class SecurityBlocksTests
             + "}\n"
             + Secrets
             + Hosts;
-        var config = Of(Inputs.Compile("consulgen: 1\n" + yaml).Topology!, "c1").Config;
+        var config = Of(Inputs.Compile("consulgen: 1\n" + yaml).Topology, "c1").Config;
         Assert.Equal(port, config.At("ports", "grpc_tls")?.ToString());
         Assert.Equal(auto, config.At("tls", "grpc", "use_auto_cert")?.ToString());
     }
@@ -398,7 +398,7 @@ public class SecurityBlocksTests
         Assert.DoesNotContain(compilation.Findings, f =>
             f.Rule is "unknown-key" or "wrong-type" or "value-not-allowed" or "undefined-secret"
         );
-        return compilation.Topology!;
+        return compilation.Topology;
     }
 
     private static Agent Of(Topology topology, string host) => topology.Agents.Single(a => a.Name == host);

@@ -98,7 +98,7 @@ public sealed class ServiceMeshTests
     }
 
     private static Topology Resolve(string service, string entries) =>
-        Inputs.Compile(WriteInventory(service, entries)).Topology!;
+        Inputs.Compile(WriteInventory(service, entries)).Topology;
 
     private static string WriteInventory(string service, string entries) =>
         $$"""

@@ -76,7 +76,7 @@ public sealed class AgentFilesTests : IDisposable
         if (import.Inventory.Contains(TodoComments.Mark, StringComparison.Ordinal))
             return "to-do";
         // A client without servers is a lint error, so this builds the topology directly.
-        var topology = InventoryCompiler.Compile(InventoryFiles.FromText("new.yml", import.Inventory)).Topology!;
+        var topology = InventoryCompiler.Compile(InventoryFiles.FromText("new.yml", import.Inventory)).Topology;
         Install(topology, import, host);
         var built = await Start(version, ["-config-dir", host["new"]]);
         Assert.True(built.Self is not null, "The built files don't start: " + built.Log);

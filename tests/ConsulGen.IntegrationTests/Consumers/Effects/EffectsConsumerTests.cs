@@ -17,7 +17,7 @@ public sealed class EffectsConsumerTests(ITestOutputHelper output)
             var yaml = new RandomEffects(seed).Write();
             var compilation = InventoryCompiler.Compile(InventoryFiles.FromText("x.yml", yaml), new() { Lint = false });
             Assert.False(compilation.HasErrors, string.Join('\n', compilation.Findings.Select(Inputs.Show)) + yaml);
-            var topology = compilation.Topology!;
+            var topology = compilation.Topology;
             cluster.Load(topology);
             CompareRegistrations(topology, cluster);
             CompareLookups(topology, cluster);

@@ -103,7 +103,7 @@ internal sealed class MutationBase
 
     private static string Write(Compilation compilation)
     {
-        var agent = (compilation.Topology ?? throw new InvalidOperationException("nothing was read")).Agents.Single(a =>
+        var agent = compilation.Topology.Agents.Single(a =>
             a.Name == Host
         );
         var document = Parse(JsonWriter.Write(agent.Config));
