@@ -857,12 +857,14 @@ definitions:
         examples: [/etc/consul]
         default: /etc/consul.d
       config_format:
-        description: Format of Consul's configuration files.
+        description: >-
+          Format of Consul's configuration files. Watches, and other settings that HCL can't express, are always JSON,
+          in `consul-KEY.json`.
         type: [string, "null"]
         enum: [hcl, json, null]
         default: hcl
       user:
-        description: User that runs the agent. install.sh creates it.
+        description: User that runs the agent. setup.sh and install.sh create it if it is missing.
         type: [string, "null"]
         default: consul
       group:

@@ -27,7 +27,6 @@ Group=consul
 ExecStart={{ binary }} agent -config-dir={{ config_dir }}
 ExecReload=/bin/kill -HUP $MAINPID
 KillMode=mixed
-KillSignal=SIGTERM
 TimeoutStopSec=30s
 Restart=on-failure
 RestartSec=5s
@@ -45,23 +44,18 @@ UMask=0077
 WantedBy=multi-user.target
 """
 
-CONF = """\
-# What an installer needs to know of {{ name }} of {{ dc }}.
-node='{{ name }}'
-role='{{ role }}'
-service_manager='systemd'
-unit='{{ unit }}'
-binary='{{ binary }}'
-config_dir='{{ config_dir }}'
-user='consul'
-group='consul'
-bundle_files=(
-{% for path in files %}    '0640|root|consul|{{ path }}'
-{% endfor %})
-directories=(
-    '0750|consul|consul|{{ data_dir }}'
-    '0750|root|consul|{{ config_dir }}'
-)
+SETUP = """\
+#!/bin/sh
+# Generated: change it in the inventory. For {{ address }}, a {{ role }}.
+set -eu
+{% if data_dir %}getent group consul >/dev/null || groupadd --system consul
+getent passwd consul >/dev/null || useradd --system -g consul -d /nonexistent -s /usr/sbin/nologin consul
+[ -e /var/lib/{{ unit }}.started ] || install -d -m 0750 -o consul -g consul {{ data_dir }}
+install -d -m 0750 -o root -g consul {{ config_dir }}
+{% endif %}own() { chown -h "$2" "$3"; chmod "$1" "$3"; echo "$3" >>/var/lib/{{ unit }}.copied; }
+{% for path in files %}own {{ '0640 root:consul' if path.startswith(config_dir) else '0644 root:root' }} {{ path }}
+{% endfor %}systemctl enable --quiet --now {{ unit }}.service
+touch /var/lib/{{ unit }}.started
 """
 
 STREAM = """\
@@ -120,7 +114,7 @@ def main(inventory_path, out):
     with open(inventory_path, encoding='utf-8') as file:
         inventory = yaml.load(file, getattr(yaml, 'CSafeLoader', yaml.SafeLoader))
     environment = jinja2.Environment()
-    unit, conf, stream, prometheus, readme = map(environment.from_string, (UNIT, CONF, STREAM, PROMETHEUS, README))
+    unit, setup, stream, prometheus, readme = map(environment.from_string, (UNIT, SETUP, STREAM, PROMETHEUS, README))
     consul = inventory.get('consul', {})
     common = {
         'binary': consul.get('binary', '/usr/local/bin/consul'),
@@ -159,7 +153,7 @@ def main(inventory_path, out):
             folder = f'{out}/hosts/{dc}/{host["name"]}'
             for path, text in files.items():
                 write(folder + '/rootfs' + path, text)
-            write(folder + '/install.conf', conf.render(facts, files=sorted(files)))
+            write(folder + '/setup.sh', setup.render(facts, files=sorted(files)))
         for host in hosts_of(body.get('load_balancers'), 'load_balancer', dc):
             everybody.append(host)
             folder = f'{out}/hosts/{dc}/{host["name"]}'
@@ -167,7 +161,7 @@ def main(inventory_path, out):
                 folder + '/rootfs/etc/nginx/stream.d/consul.conf',
                 stream.render(host, hosts=servers, ports=[8300, 8301, 8302, 8500, 8600]),
             )
-            write(folder + '/install.conf', conf.render({**common, **host, 'unit': 'nginx', 'files': []}))
+            write(folder + '/setup.sh', setup.render({**common, **host, 'unit': 'nginx', 'files': []}))
     write(out + '/prometheus/prometheus.yml', prometheus.render(dcs=dcs))
     write(out + '/README.md', readme.render(name=inventory.get('name'), hosts=everybody))
 

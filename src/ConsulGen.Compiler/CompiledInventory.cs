@@ -56,7 +56,7 @@ public record CompiledInventory : ResolvedInput
     /// <param name="vendor">Adds the engine and what it reads, also without <c>deploy.vendor</c>.</param>
     /// <param name="output">The <see cref="Topology.OutputPath"/> for the README. Null for the usual one.</param>
     public Bundle? Build(IDeployEmitter? deploy = null, bool vendor = false, string? output = null) =>
-        HasErrors ? null : BundleBuilder.Build(Topology.WithOutput(output), deploy, Source, vendor);
+        HasErrors ? null : BundleBuilder.Build(Topology.WithOutput(output), deploy, Source, vendor, isForReview: true);
 
     /// <summary>Resolves the <c>deploy/source.json</c> of an earlier deployment. Null if it can't be read.</summary>
     /// <remarks>

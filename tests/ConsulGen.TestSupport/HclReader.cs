@@ -1,8 +1,8 @@
 namespace ConsulGen.Tests.Support;
 
 /// <summary>
-/// A strict reader for the part of HCL 1 that we write: one attribute per line, no blocks, no heredocs, and no dollar
-/// in a string. It shares no code with the writer, so that each checks the other.
+/// A strict reader for the part of HCL 1 that we write: one setting per line, no repeated blocks, no heredocs, and no
+/// dollar in a string. It shares no code with the writer, so that each checks the other.
 /// </summary>
 internal sealed class HclReader
 {
@@ -41,7 +41,9 @@ internal sealed class HclReader
             var key = Current == '"' ? Text() : Bare();
             if (entries.Exists(e => e.Key == key))
                 throw new FormatException($"\"{key}\" stands twice");
-            Take(" = ");
+            Take(" ");
+            if (Current != '{')
+                Take("= ");
             entries.Add((key, Value()));
             Take("\n");
             SkipBlanks();

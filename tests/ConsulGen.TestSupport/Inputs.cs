@@ -124,8 +124,16 @@ internal static class Inputs
         );
 
     /// <summary>The bundle of an inventory without errors.</summary>
-    public static Bundle Build(string yaml, bool vendor = false) => Built(Compile(yaml), vendor);
+    /// <summary>The bundle with each host's <c>install.conf</c> and <c>secrets.json</c>.</summary>
+    public static Bundle Build(string yaml, bool vendor = false)
+    {
+        var compilation = Compile(yaml);
+        return compilation is CompiledInventory { HasErrors: false } inventory
+            ? BundleBuilder.Build(inventory.Topology, new DeployEmitter(), inventory.Source, vendor)
+            : Built(compilation);
+    }
 
+    /// <summary>The bundle that a team commits. It throws if the inventory has errors.</summary>
     public static Bundle Built(Compilation compilation, bool vendor = false, string? output = null) =>
         compilation.Build(new DeployEmitter(), vendor, output)
         ?? throw new InvalidOperationException(string.Join("\n", compilation.Findings.Select(Show)));

@@ -89,7 +89,17 @@ launch() ( # not in the bundle's directory, which a build replaces
         -- -i "${HOSTS:-hosts.ini}" -e consulgen_mirror=http://127.0.0.1:8099
 )
 
-check_promise() { python3 "$LAB/run/promise.py" "$PWD" "$HOME/secrets"; }
+check_promise() { python3 "$LAB/run/promise.py" "$(find_vendored_bundle)" "$HOME/secrets"; }
+
+# Only a vendored bundle has each host's install.conf. This prints the current directory, or else a vendored build.
+find_vendored_bundle() {
+    local inventory=${INVENTORY%/*}/vendored.yml
+    if compgen -G 'hosts/*/*/install.conf' >/dev/null || [[ ! -d hosts ]]; then echo "$PWD" && return; fi
+    echo "{ extends: ${INVENTORY##*/}, name: ${PWD##*/}, deploy: { vendor: true } }" >"$inventory"
+    consulgen build "$inventory" -o "$LAB/run/vendored" --quiet >/dev/null
+    rm "$inventory"
+    echo "$LAB/run/vendored/${PWD##*/}"
+}
 
 edit() { for expression; do sed -i -e "$expression" "$INVENTORY"; done; }
 
@@ -101,7 +111,7 @@ api() { # HOST PATH [OPTIONS OF curl]
 
 copy_programs() { # faster than through SSH
     local conf version binary machine
-    for conf in hosts/*/*/install.conf; do
+    for conf in "$(find_vendored_bundle)"/hosts/*/*/install.conf; do
         [[ -e $conf ]] || continue
         version=$(sed -n 's/^version=//p' "$conf") binary=$(sed -n 's/^binary=//p' "$conf")-$version
         machine=$(grep -lFx "$(sed -n 's/^address=//p' "$conf")" "$LAB"/run/*.address) machine=${machine##*/}
@@ -322,14 +332,14 @@ add_machine() { # NAME ADDRESS [FILES]
 
 start_hosts() { # that the bundle has, and that have no machine yet
     local conf name address new=()
-    for conf in hosts/*/*/install.conf; do
+    for conf in "$(find_vendored_bundle)"/hosts/*/*/install.conf; do
         [[ -e $conf ]] || continue
         name=${conf%/install.conf} name=${name##*/}
         address=$(sed -n 's/^address=//p' "$conf")
         # Two agents can share a machine.
         ! grep -qsFx "$address" "$LAB"/run/*.address || continue
         [[ ! -e $LAB/run/$name.address ]] || name+=-$(date +%s) # The host has moved to a new machine.
-        add_machine "$name" "$address" "$PWD/${conf%/install.conf}/rootfs"
+        add_machine "$name" "$address" "${conf%/install.conf}/rootfs"
         new+=("$name")
     done
     for name in "${new[@]}"; do wait_for "$name" || return; done
@@ -495,7 +505,7 @@ ip address add 10.255.255.254/32 dev lab
 ip route add default dev lab
 export -f deploy apply start_hosts add_host add_machine on unplug plug crash stop power_off start boot wait_for
 export -f leader ask keep_closed list_open_ports during prepare playbook check_promise edit api copy_programs
-export -f use_real_disks mount_disk mount_again cut_power make_read_only freeze thaw fill
+export -f find_vendored_bundle use_real_disks mount_disk mount_again cut_power make_read_only freeze thaw fill
 export -f note_inventory list_approvals serve_downloads root_of make_system launch list_service_ports
 add_machine bastion 10.255.255.253 && start_hosts && wait_for bastion || exit
 bash "$@" || {

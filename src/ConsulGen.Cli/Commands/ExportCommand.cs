@@ -9,7 +9,7 @@ namespace ConsulGen.Cli.Commands;
 [Example("consulgen export prod.yml -o export")]
 [Example("consulgen export prod.yml server1 -o export")]
 [CommandGroup("Check and build")]
-[Verb("export", HelpText = "Add the secrets and install.sh to each host's files, for your own tools to install.")]
+[Verb("export", HelpText = "Add the secrets and install.sh to each host's files, and write a playbook for them.")]
 internal sealed class ExportOptions : CommandOptions
 {
     [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = InventoryHelp)]
@@ -75,7 +75,9 @@ internal static class ExportCommand
             .DeployedHosts.Select(export.DirectoryOf)
             .Except(hosts.Select(export.DirectoryOf))
             .ToHashSet();
-        var (written, deleted) = directory.Write(result.Files, BelongsToOtherHost);
+        var present = topology.DeployedHosts.Where(host => !BelongsToOtherHost(export.DirectoryOf(host)) || Has(host));
+        var playbook = ExportPlaybook.ListFiles([.. present], export);
+        var (written, deleted) = directory.Write(result.Files.Concat(playbook), BelongsToOtherHost);
         if (servers.Count > 0)
         {
             var names = HostNames.Short(servers.Select(server => server.Name));
@@ -99,11 +101,14 @@ internal static class ExportCommand
             );
         context.Note(
             $"{options.Output}: {Quantity.Format(hosts.Count, "host")}, {Quantity.Format(written, "file")} written, "
-                + $"{deleted} deleted. Copy each rootfs as the bundle's README says, or run the host's install.sh."
+                + $"{deleted} deleted. To install them, run the playbook "
+                + $"{LocalPath.Join(options.Output, ExportPlaybook.FileName)}, or each host's install.sh."
         );
         return ExitCode.Ok;
 
         bool BelongsToOtherHost(string path) => others.Contains(path.Split('/')[0]);
+
+        bool Has(Host host) => Directory.Exists(Path.Join(options.Output, export.DirectoryOf(host)));
 
         bool HasManagementToken(Host host) =>
             host is Agent { IsServer: true }

@@ -40,16 +40,6 @@ internal static partial class AgentPaths
             select new HostDirectory(path, ModeOf(agent, path), agent.Install.User, agent.Install.Group),
         ];
 
-    /// <summary>An <c>ls</c> that shows only what others have put into this directory of a new agent.</summary>
-    public static string CreateListCommand(Agent agent, string directory)
-    {
-        var own =
-            from path in OutputDirectories(agent).Append(agent.Install.ConfigDir).Append(agent.Install.Binary)
-            where path != directory && StandardDirectories.IsBelow(path, directory)
-            select $" -I \"{path[directory.Length..].Split('/')[1]}\"";
-        return "ls -A -I lost+found" + string.Concat(own.Distinct());
-    }
-
     /// <summary>The agent's secret settings, which the bundle has only as a template.</summary>
     public static string SecretsFile(Agent agent) => agent.Install.ConfigDir + "/secrets.json";
 

@@ -15,6 +15,7 @@ public static class BundleBuilder
     {
         TemplateSet.LoadBuiltIn("README.md");
         TemplateSet.LoadBuiltIn("consul.service");
+        TemplateSet.LoadBuiltIn(SetupScript.FileName);
     }
 
     /// <summary>Returns the bundle of a topology without errors. Its files are rendered on demand.</summary>
@@ -23,11 +24,13 @@ public static class BundleBuilder
     /// <param name="vendor">
     /// Adds the engine, its input and all hashes, as <c>deploy.vendor</c> does. Git can't merge those.
     /// </param>
+    /// <param name="isForReview">Leaves out what only <c>install.sh</c> reads, unless it is vendored.</param>
     public static Bundle Build(
         Topology topology,
         IDeployEmitter? deploy = null,
         InventorySource? source = null,
-        bool vendor = false
+        bool vendor = false,
+        bool isForReview = false
     )
     {
         vendor |= topology.Deploy.Vendor;
@@ -47,16 +50,16 @@ public static class BundleBuilder
         };
 
         List<BundleFile> CreatePart(int part) =>
-            part == PartWithoutHost ? withoutHost.Value : FilesOf(hosts[part - 1], topology, withHashes: vendor);
+            part == PartWithoutHost ? withoutHost.Value : FilesOf(hosts[part - 1], topology, isForReview && !vendor);
     }
 
     /// <summary>The files in a host's directory of the bundle. A host with <c>managed: false</c> has none.</summary>
-    /// <param name="withHashes">Whether <c>install.conf</c> has the hashes that <c>install.sh</c> requires.</param>
-    public static List<BundleFile> FilesOf(Host host, Topology topology, bool withHashes = true)
+    /// <param name="isForReview">Leaves out what only <c>install.sh</c> reads.</param>
+    public static List<BundleFile> FilesOf(Host host, Topology topology, bool isForReview = false)
     {
         if (!host.IsManaged)
             return [];
-        return RenderDirectory(host, topology, withHashes).ConvertAll(file =>
+        return RenderDirectory(host, topology, isForReview).ConvertAll(file =>
         {
             var name = file.Path.StartsWith('/') ? "rootfs" + file.Path : file.Path;
             var bundled = new BundleFile($"{host.BundlePath}/{name}", file.Content) { HostMode = file.Mode };
@@ -68,28 +71,24 @@ public static class BundleBuilder
     /// The files in the directory of a managed host, without the inventory's <c>header</c>. A path is either absolute
     /// on the host, or a name in that directory.
     /// </summary>
-    internal static List<HostFile> RenderDirectory(Host host, Topology topology, bool withHashes)
+    internal static List<HostFile> RenderDirectory(Host host, Topology topology, bool isForReview)
     {
         if (host is Agent { Pool: not null } pool)
             return new PoolImage(pool, topology).ListDirectory();
         host = InlinePlaintextSecrets(host, topology);
         var placed = PlacedFiles(host, topology);
-        placed.AddRange([.. HostPermissions.Emit(host, topology, placed)]);
-        placed.Sort(ByPath);
-        if (host is LoadBalancer balancer)
-            return [new("install.conf", InstallConf.Create(balancer, topology, placed).ToString()), .. placed];
-
-        var agent = (Agent)host;
-        var secrets = SecretsTemplate.For(agent, topology);
-        var conf = InstallConf.Create(agent, topology, secrets, placed, withHashes);
-        placed.Insert(0, new HostFile("install.conf", conf.ToString()));
-        if (secrets.Content is { } template)
-            placed.Add(new("secrets.json", template, "0644", "root", "root")
-            {
-                Kind = FileKind.Agent,
-                Effect = FileEffect.Reload,
-            });
-        return placed;
+        List<HostFile> files = [SetupScript.Create(host, topology, placed), .. placed];
+        if (!isForReview)
+            files.Insert(0, new HostFile(InstallConf.FileName, InstallConf.Create(host, topology, placed)));
+        // A service with a secret has no file of its own, so a reviewer sees it only in the template.
+        if (host is Agent agent && (!isForReview || SecretSplit.HasSecretService(agent)))
+            if (SecretsTemplate.For(agent, topology).Content is { } template)
+                files.Add(new(SecretsTemplate.FileName, template, "0644", "root", "root")
+                {
+                    Kind = FileKind.Agent,
+                    Effect = FileEffect.Reload,
+                });
+        return files;
     }
 
     /// <summary>The files of all emitters for the host's machine, in ordinal order of paths.</summary>

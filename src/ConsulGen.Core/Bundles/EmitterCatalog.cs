@@ -8,7 +8,6 @@ internal static class EmitterCatalog
         new AgentConfigEmitter(),
         new ServiceEmitter(),
         new SystemdEmitter(),
-        new DirectoriesEmitter(),
         new SupervisorEmitter(),
         new RejoinEmitter(),
         new BindAddressEmitter(),

@@ -5,7 +5,7 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>
-/// A file on a host. The bundle has it below the host's <c>rootfs</c>. install.sh or tmpfiles sets its mode and owner.
+/// A file on a host. The bundle has it below the host's <c>rootfs</c>. install.sh or setup.sh sets its mode and owner.
 /// </summary>
 /// <param name="Path">The absolute path on the host.</param>
 /// <param name="Mode">Four octal digits.</param>
@@ -63,7 +63,7 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
 /// <summary>What a file in a host's directory of the bundle is for.</summary>
 public enum FileKind
 {
-    /// <summary><c>install.conf</c> and <see cref="HostPermissions"/>, which describe all other files.</summary>
+    /// <summary><c>install.conf</c> and <c>setup.sh</c>, which describe all other files.</summary>
     Installation,
 
     /// <summary>The agent's configuration, with its services and the template of its secrets.</summary>

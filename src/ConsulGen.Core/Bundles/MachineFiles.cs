@@ -102,7 +102,6 @@ public static class MachineFiles
         foreach (var host in hosts)
         {
             var files = BundleBuilder.PlacedFiles(host, topology);
-            files.AddRange([.. HostPermissions.Emit(host, topology, files)]);
             var conflicts = new List<Conflict>();
             foreach (var file in files)
                 if (FindConflict(file, earlier, topology) is { } other)
@@ -159,7 +158,6 @@ public static class MachineFiles
             .PlacedFiles(host, topology, withCustomFiles: false, withConfiguration: isNearConfiguration)
             .Select(f => f.Path)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
-        taken.UnionWith([HostPermissions.GetUsersPath(host), HostPermissions.GetModesPath(host)]);
         // These paths aren't in the bundle, but install.sh writes them.
         if (host is Agent agent)
         {

@@ -28,7 +28,7 @@ public static class TemplateRendering
             return false;
         var found = new FindingBag();
         var templates = topology.Templates.ReportingTo(found);
-        var bundle = BundleBuilder.Build(topology.With(templates));
+        var bundle = BundleBuilder.Build(topology.With(templates), isForReview: true);
         var parts = templates.ReplacesHostFiles ? bundle.Parts : BundleBuilder.PartWithoutHost + 1;
         for (var part = 0; part < parts; part++)
             bundle.Part(part);

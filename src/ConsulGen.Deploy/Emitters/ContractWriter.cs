@@ -168,7 +168,7 @@ internal static class ContractWriter
         var server = agent is { IsServer: true } ? agent : null;
         var services = agent?.ListedServiceNames;
         var advertises = agent is null ? null : AdvertisedAddress.SettingOf(agent)?.Text ?? "detected";
-        var skipsEntries = server is not null && RaftReplay.CanSkipEntries(server, topology.Templates);
+        var skipsEntries = server is not null && RaftReplay.CanSkipEntries(server);
 
         // Servers don't list the members of other partitions or network segments.
         var isListed = agent is null || (Tenancy.PartitionOf(agent) is null && agent.Config["segment"] is null);

@@ -4,13 +4,15 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Deploy;
 
-/// <summary><c>deploy/inventory.yml</c>: an Ansible inventory for teams that have none.</summary>
+/// <summary>The <c>inventory.yml</c> beside a playbook: an Ansible inventory for teams that have none.</summary>
 internal static class FallbackInventory
 {
-    public static string Write(List<Host> hosts)
+    /// <param name="export">Adds the variables with which the playbook of this export finds each machine.</param>
+    public static string Write(List<Host> hosts, HostExport? export = null)
     {
         var machines = hosts.GroupBy(h => h.MachineId).ToList();
         var hostsByName = hosts.ToLookup(h => h.Name);
+        var machinesByAddress = machines.ToLookup(machine => machine.First().SshHost ?? machine.First().Address);
 
         // The playbook reaches a removed host with the variables of `all`, so the most common user is set there. If a
         // host has no user, none is set, because that host would inherit it.
@@ -33,10 +35,25 @@ internal static class FallbackInventory
         MapValue VariablesOf(IEnumerable<Host> machine)
         {
             var host = machine.First();
-            return Variables(
-                ("ansible_host", host.SshHost ?? host.Address),
-                ("ansible_user", host.SshUser == user ? null : host.SshUser)
-            );
+            var address = host.SshHost ?? host.Address;
+            var ownUser = host.SshUser == user ? null : host.SshUser;
+            var login = Variables(("ansible_host", address), ("ansible_user", ownUser));
+            if (export is null)
+                return login;
+            // The playbook takes the first of these that the team's Ansible inventory has.
+            string?[] names =
+            [
+                .. machine.Select(h => h.AnsibleName),
+                machinesByAddress[address].Count() == 1 ? address : null,
+                .. machine.Select(export.DirectoryOf),
+                NameOf(machine),
+            ];
+            var exports = machine
+                .GroupBy(h => h is Agent { IsServer: true } ? "servers" : "others", export.DirectoryOf)
+                .Select(group => (group.Key, (Value)ListValue.From(group)));
+            return login
+                .With("consulgen_names", ListValue.From(names.OfType<string>().Distinct()))
+                .With("consulgen_exports", MapValue.InOrder(exports));
         }
     }
 

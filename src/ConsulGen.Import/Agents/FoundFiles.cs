@@ -48,16 +48,17 @@ internal sealed class FoundFiles
     public static FoundFiles Read(IReadOnlyCollection<SourceText> files, FindingBag findings)
     {
         var found = new FoundFiles(findings, files);
-        var bundled = files
-            .Where(f => f.Path.EndsWith(BundledHost.ConfPath, StringComparison.Ordinal))
-            .Select(f => ImportPath.ParentOf(f.Path))
-            .ToHashSet(StringComparer.Ordinal);
+        // install.conf says more than setup.sh, and sorts first.
+        var descriptions = files
+            .Where(BundledHost.Describes)
+            .GroupBy(f => ImportPath.ParentOf(f.Path))
+            .ToDictionary(group => group.Key, group => group.MinBy(f => f.Path, StringComparer.Ordinal));
         // The commands come first, because they say which configuration files Consul reads.
         foreach (var file in OnHosts(files).OrderBy(f => AgentCommand.IsConfigFile(f.Path)))
         {
-            if (!bundled.Contains(ImportPath.ParentOf(file.Path)))
+            if (!descriptions.TryGetValue(ImportPath.ParentOf(file.Path), out var description))
                 found.Add(file);
-            else if (file.Path.EndsWith(BundledHost.ConfPath, StringComparison.Ordinal))
+            else if (file == description)
                 found.AddBundledHost(file);
         }
 
@@ -126,6 +127,13 @@ internal sealed class FoundFiles
                 $"Import doesn't read {string.Join(", ", unread.Select(u => TruncatedText.Truncate(u)))}, "
                     + "which this bundle installs too.",
                 "Add `backup`, `dns_forward` and `firewall` as in the inventory of the bundle."
+            );
+        if (host.LacksSecrets)
+            _findings.Add(
+                ImportRules.Todo,
+                new SourceSpan(conf, 1, 1, 1),
+                "This agent has a `secrets.json`, whose settings a committed bundle doesn't show.",
+                "Copy `gossip`, `acl` and `secrets` from the inventory of the bundle."
             );
         if (host.Role == "load_balancer")
             ReportSkipped(conf, "This host is a load balancer.", "Add it to `load_balancers`, with its `listeners`.");

@@ -17,7 +17,6 @@ public sealed class AgentLinter
         "acl-undecided",
         "agent-uses-system-directory",
         "certificates-undecided",
-        "command-lacks-workaround",
         "external-binary-unset",
         "flag-configures-agent",
         "forbidden-character",

@@ -8,7 +8,7 @@ namespace ConsulGen.Import;
 /// <param name="Secrets">The keys with secret references.</param>
 /// <param name="Sources">The source of each secret, by name: <c>env</c> and a variable, or <c>file</c> and a path on
 /// the host.</param>
-public sealed record BundledHost(
+public sealed partial record BundledHost(
     string Role,
     ConsulVersion? Version,
     MapValue Secrets,
@@ -18,10 +18,46 @@ public sealed record BundledHost(
     /// <summary>Units that run beside the agent, such as that of the backup.</summary>
     public ImmutableArray<string> ExtraUnits { get; private init; } = [];
 
+    /// <summary>Whether the agent has secret settings that the bundle doesn't show.</summary>
+    public bool LacksSecrets { get; private init; }
+
     public const string ConfPath = "/install.conf";
 
+    /// <summary>Whether the file describes its host: <c>install.conf</c>, or our <c>setup.sh</c>.</summary>
+    public static bool Describes(SourceText file) =>
+        file.Path.EndsWith(ConfPath, StringComparison.Ordinal)
+        || (file.Path.EndsWith("/setup.sh", StringComparison.Ordinal) && SetupHeader().IsMatch(file.Text));
+
+    /// <param name="description">A file that <see cref="Describes"/> the host.</param>
     /// <param name="template">The host's <c>secrets.json</c>, if it has one.</param>
-    public static BundledHost Read(SourceText conf, SourceText? template, FindingBag findings)
+    public static BundledHost Read(SourceText description, SourceText? template, FindingBag findings) =>
+        description.Path.EndsWith(ConfPath, StringComparison.Ordinal)
+            ? ReadConf(description, template, findings)
+            : ReadSetup(description.Text);
+
+    private static BundledHost ReadSetup(string script)
+    {
+        var header = SetupHeader().Match(script).Groups;
+        var version = header["version"].Success ? ConsulVersion.Parse(header["version"].Value) : null;
+        var units = EnabledUnits().Match(script).Groups[1].Value.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return new BundledHost(header["role"].Value.Replace(' ', '_'), version, MapValue.Empty, [])
+        {
+            // Under systemd, the last unit is that of the agent or the proxy.
+            ExtraUnits = [.. units.SkipLast(StartCommand().IsMatch(script) ? 0 : 1)],
+            LacksSecrets = script.Contains("/secrets.json", StringComparison.Ordinal),
+        };
+    }
+
+    [GeneratedRegex(@"(?m)^# For \S+, a (?<role>server|client|load balancer)( with Consul (?<version>\S+))?\. Run it")]
+    private static partial Regex SetupHeader();
+
+    [GeneratedRegex("(?m)^systemctl enable .*--now (.*)$")]
+    private static partial Regex EnabledUnits();
+
+    [GeneratedRegex("(?m)^if is_new; then (supervisorctl|bash) ")]
+    private static partial Regex StartCommand();
+
+    private static BundledHost ReadConf(SourceText conf, SourceText? template, FindingBag findings)
     {
         var settings = conf
             .Text.Split('\n')

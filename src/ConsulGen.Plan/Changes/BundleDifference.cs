@@ -36,7 +36,7 @@ internal sealed record UnexplainedFile(string Path, Host? Host, string Old, stri
 internal sealed class BundleDifference
 {
     /// <summary>No deployment reads these.</summary>
-    private static readonly string[] SkippedPaths = [".gitattributes", "README.md"];
+    private static readonly string[] SkippedPaths = [".gitattributes", "README.md", "prometheus/README.md"];
 
     private readonly Topology _built;
 
@@ -82,6 +82,9 @@ internal sealed class BundleDifference
             var name = host is null ? path : path[host.BundlePath.Length..].TrimStart('/');
             if (name.StartsWith("rootfs/", StringComparison.Ordinal))
                 name = name["rootfs".Length..];
+            // `export` and `apply` still write these files.
+            if (host is not null && newTexts[path] == "" && HostEffects.IsForInstaller(name))
+                continue;
             Files.Add(new UnexplainedFile(name, host, oldTexts.GetValueOrDefault(path, ""), newTexts[path]));
         }
     }
@@ -125,10 +128,7 @@ internal sealed class BundleDifference
     /// <summary>Returns the changes with the restarts and reloads that these files cause.</summary>
     public HostChanges AddTo(HostChanges change)
     {
-        var updates = Files
-            .Where(file => file.Host is not null)
-            .GroupBy(file => file.Host!.BundlePath)
-            .ToDictionary(files => files.Key, files => files.Max(FindUpdate));
+        var files = Files.Where(file => file.Host is not null).ToLookup(file => file.Host!.BundlePath, Describe);
         var key = KeyChange.ForFiles("differ from the committed bundle");
         return change with
         {
@@ -142,15 +142,23 @@ internal sealed class BundleDifference
 
         AgentChange UpdateAgent(AgentChange agent)
         {
-            var update = updates.GetValueOrDefault(agent.Agent.BundlePath);
+            var update = FindUpdate(agent.Agent);
+            agent = agent with { Files = AddFiles(agent.Agent, agent.Files) };
             return update > agent.Update ? agent with { Update = update, Keys = agent.Keys.Add(key) } : agent;
         }
 
         LoadBalancerChange UpdateBalancer(LoadBalancerChange host)
         {
-            var update = updates.GetValueOrDefault(host.Balancer.BundlePath);
+            var update = FindUpdate(host.Balancer);
+            host = host with { Files = AddFiles(host.Balancer, host.Files) };
             return update > host.Update ? host with { Update = update, Keys = host.Keys.Add(key) } : host;
         }
+
+        HostUpdate FindUpdate(Host host) =>
+            files[host.BundlePath].Select(file => HostUpdates.FromEffect(file.Effect)).DefaultIfEmpty().Max();
+
+        ImmutableArray<ChangedFile> AddFiles(Host host, ImmutableArray<ChangedFile> own) =>
+            files.Contains(host.BundlePath) ? [.. own.UnionBy(files[host.BundlePath], file => file.Path)] : own;
     }
 
     /// <summary>The <see cref="Host.BundlePath"/> of the host that has this file, if a host has it.</summary>
@@ -168,7 +176,7 @@ internal sealed class BundleDifference
         var unexplained = changedPaths.Except(SkippedPaths).ToHashSet();
         var directories = unexplained.Select(GetHostDirectory).ToHashSet();
         var hosts = _built.DeployedHosts.Where(host => directories.Contains(host.BundlePath)).ToList();
-        ParallelWork.ForEach(hosts, host => Explain(BundleBuilder.FilesOf(host, _built, oldBundle.HasHashes)));
+        ParallelWork.ForEach(hosts, host => Explain(BundleBuilder.FilesOf(host, _built, !oldBundle.HasHashes)));
         if (unexplained.Count > 0)
             Explain(oldBundle.Part(BundleBuilder.PartWithoutHost));
         return unexplained.Count == 0;
@@ -196,10 +204,11 @@ internal sealed class BundleDifference
         return (texts, paths);
     }
 
-    private HostUpdate FindUpdate(UnexplainedFile file)
+    private ChangedFile Describe(UnexplainedFile file)
     {
-        if (file.Host!.Pool is not null)
-            return HostUpdate.Restart;
-        return HostUpdates.FromEffect(HostEffects.CompareTexts(file.Host, _built, file.Path, file.Old, file.New));
+        var effect = file.Host!.Pool is null
+            ? HostEffects.CompareTexts(file.Host, _built, file.Path, file.Old, file.New)
+            : FileEffect.Restart;
+        return new ChangedFile(file.Path, FileKind.Installation, effect) { IsRemoved = file.New == "" };
     }
 }

@@ -47,8 +47,8 @@ internal static class FileCauses
             return [];
         // Several files of a pool have a hash of all its settings.
         var others = files.Where(file => !HasKey(host.Pool is null ? file.Kind : FileKind.Installation)).ToList();
-        // install.conf lists the other files, so it needs its own cause only if it changes alone.
-        if (files.Length > 1)
+        // install.conf and setup.sh list the other files, so they need their own cause only if they change alone.
+        if (files.Any(file => file.Kind != FileKind.Installation))
             others.RemoveAll(file => file.Kind == FileKind.Installation);
         return others;
 
@@ -72,6 +72,8 @@ internal static class FileCauses
                 continue;
             var oldFiles = HostEffects.ListFiles(host.Old!, change.OldOf(host.Host.Datacenter));
             var newFiles = HostEffects.ListFiles(host.Host, change.New);
+            // A file that only differs from the committed one is reported by BundleDifference.
+            files.RemoveAll(file => oldFiles.GetValueOrDefault(file.Path) == newFiles.GetValueOrDefault(file.Path));
             foreach (var path in files.Select(file => file.Path))
                 yield return new UnexplainedFile(path, host.Host, ReadText(oldFiles, path), ReadText(newFiles, path));
         }

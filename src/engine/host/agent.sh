@@ -32,8 +32,14 @@ call_agent() {
 
 # Prints the token with which the agent updates the catalog, or nothing if its installed files have none.
 read_installed_agent_token() {
+    read_installed_token agent default
+}
+
+# Usage: read_installed_token NAME...
+# Prints the first of these tokens that the agent's installed files have.
+read_installed_token() {
     local name file text pattern
-    for name in agent default; do
+    for name; do
         # This matches `tokens { NAME = "TOKEN"` in HCL, and the same in JSON.
         pattern='tokens"?[ :=]*\{[^}]*[[:space:]"]'$name'"? *[:=] *"([^"]+)"'
         for file in "$config_dir"/{secrets.json,consul.hcl,consul.json}; do

@@ -53,6 +53,7 @@ run_apply() {
     plan_and_validate_change
     if [[ $has_differences ]]; then refuse_failed_export; fi
     if restarts_only_when_safe; then postpone_unless_safe; fi
+    if [[ ${option[restart-in-turn]-} ]]; then postpone_unless_others_have_quorum; fi
     if [[ $pending_action ]]; then
         report_pending_change
         install_only_renewed_certificates
@@ -95,7 +96,8 @@ plan_and_validate_change() {
         has_differences=1
     fi
     # A server keeps its old files until it may restart. Otherwise, a crash would start it with untested files.
-    if [[ $planned_action == restart && $role == server && ! ${option[restart]-} ]] && ! restarts_only_when_safe; then
+    local may_restart=${option[restart]-}${option[restart-when-safe]-}${option[restart-in-turn]-}
+    if [[ $planned_action == restart && $role == server && ! $may_restart ]]; then
         pending_action=restart
         planned_action=''
     fi

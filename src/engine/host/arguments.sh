@@ -8,7 +8,7 @@ parse_arguments() {
     subcommand=${1-}
     case $subcommand in
         check) allowed_options+=(restart repair keyring admit diff) ;;
-        apply) allowed_options+=(restart restart-when-safe repair keyring admit backup keep-rollback) ;;
+        apply) allowed_options+=(restart restart-when-safe restart-in-turn repair keyring admit backup keep-rollback) ;;
         firewall) allowed_options+=(admit) ;;
         remove) allowed_options+=(dry-run) ;;
         rollback | admit | fence | reset | stop | start | drain | undrain | restart | halt | reboot) ;;
@@ -59,8 +59,8 @@ looks_like_addresses() {
 }
 
 validate_options() {
-    if [[ ${option[restart]-} && ${option[restart-when-safe]-} ]]; then
-        fail 'use --restart or --restart-when-safe' 2
+    if [[ ${option[restart]-}${option[restart-when-safe]-}${option[restart-in-turn]-} == 11* ]]; then
+        fail 'use only one of --restart, --restart-when-safe and --restart-in-turn' 2
     fi
     [[ ${option[repair]-reload} == @(reload|restart) ]] || fail '--repair needs reload or restart' 2
     [[ ${option[keyring]-keep} == @(keep|reset|switch) ]] || fail '--keyring needs keep, reset or switch' 2

@@ -37,6 +37,7 @@ apply_changes() {
         start_stopped_dependents
     fi
     select_agent_api conf
+    require_rejoined_agent
     if [[ $has_service_manager ]]; then
         require_working_load_balancer_and_sites
         restart_stale_proxies
@@ -246,7 +247,7 @@ commit_change() {
     else
         write_record
     fi
-    rm -f "$state_dir/$unit".{rollback,failed,attempt}
+    rm -f "$state_dir/$unit".{rollback,failed,attempt,copied}
     if [[ ${option[keep-rollback]-} && -e $undo_archive ]]; then
         mv "$undo_archive" "$state_dir/$unit.rollback"
     fi

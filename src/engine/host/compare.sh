@@ -31,7 +31,9 @@ read_and_report_current_service() {
     if [[ $is_occupied ]]; then
         old_data_dir='' # The data belongs to the other host.
         return
-    elif [[ ${installed[node]-} ]]; then
+    fi
+    read_copied_files
+    if [[ ${installed[node]-} ]]; then
         report installed "${installed[datacenter]}/${installed[node]}"
     elif [[ $data_dir && -e $root$data_dir/serf ]] && ! is_data_of_failed_installation; then
         # There is no record, but an agent has left its gossip data here.
@@ -88,7 +90,7 @@ compare_record() {
         add_problem "the cluster's ID isn't recorded"
     elif [[ ${changed_files[*]} ]]; then
         return 0 # The change writes a new record anyway.
-    elif [[ ! ${installed[node]-} ]]; then
+    elif [[ ! ${installed[node]-} || $is_copy ]]; then
         add_problem "the files aren't recorded"
     elif [[ ${conf[is_export]-} && ${installed[lineage]-} != "${secrets_conf[lineage]-}" ]]; then
         add_problem "the age of the secrets isn't recorded"
@@ -124,7 +126,10 @@ compare_files() {
     done
     while read -r effect path; do
         # The last run has installed this file. Without an entry in kind_of, the host no longer needs it.
-        if [[ $path && ! ${kind_of[$path]-} && -f $root$path ]] && ! is_file_of_foreign_service "$path"; then
+        [[ $path && ! ${kind_of[$path]-} && -f $root$path ]] || continue
+        if is_file_of_foreign_service "$path"; then
+            add_problem "$path now belongs to another tool" # A new record keeps `remove` from deleting it.
+        else
             removed_files+=("$path")
             note_effect_of_change "$effect" "$path"
         fi
@@ -165,8 +170,8 @@ compare_file() {
         changed_files+=("$path")
         note_manual_edit "$path"
         # A new header needs no reload or restart, if the attributes are right and nobody has edited the file.
-        if [[ ! -L $root$path && $found == "${attributes_of[$path]}" && ! $root$path -nt $old_record_file ]] &&
-            differs_only_in_header "$old" "$new"; then
+        if [[ ! -L $root$path && $found == "${attributes_of[$path]}" ]] &&
+            [[ $is_copy || ! $root$path -nt $old_record_file ]] && differs_only_in_header "$old" "$new"; then
             new_headers[$path]=1
         fi
         # If the content is right, only the attributes differ.
@@ -196,7 +201,7 @@ differs_only_in_header() {
 # Notes drift if someone has edited or deleted an installed file.
 note_manual_edit() {
     local path=$1
-    is_installed_file "$path" || return 0
+    [[ ${installed[node]-} && ! $is_copy ]] && is_installed_file "$path" || return 0
     # The subcommand firewall writes its rules without a new record, so they can be newer without an edit.
     [[ $path != "${conf[firewall_rules]-}" ]] || return 0
     if [[ ! -e $root$path ]]; then
@@ -217,7 +222,7 @@ note_effect_of_change() {
     fi
     # If someone has edited the file and restarted the agent, it may run with settings that no reload undoes.
     if [[ $root$path -nt $old_record_file && $process != "${installed[process]-}" && $role != load_balancer ]]; then
-        raise_required_action restart
+        if [[ ! $is_copy ]]; then raise_required_action restart; fi
     fi
     # Not every change of the unit needs a restart: compare_service looks at unit_hash.
     if [[ $path != "${conf[unit_file]-}" ]]; then raise_required_action "$effect"; fi
@@ -246,10 +251,14 @@ compare_service() {
             add_problem "its $name command changes"
         fi
     done
-    # These hashes cover the settings that Consul and systemd read only at the start.
-    for name in restart_hash unit_hash; do
-        if [[ ! $is_copy && ${installed[$name]-} != "${conf[$name]-}" ]]; then raise_required_action restart; fi
-    done
+    if [[ $is_copy && $role != load_balancer && $process != "${installed[process]-}" ]]; then
+        compare_copied_agent
+    else
+        # These hashes cover the settings that Consul and systemd read only at the start.
+        for name in restart_hash unit_hash; do
+            if [[ ${installed[$name]-} != "${conf[$name]-}" ]]; then raise_required_action restart; fi
+        done
+    fi
     if [[ $role != load_balancer ]]; then
         compare_running_binary
     elif ! is_listening; then

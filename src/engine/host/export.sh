@@ -10,6 +10,7 @@
 # The other keys are for --restart-when-safe:
 #   node_name=NAME                the agent's name in Consul
 #   lock=KEY, other_lock=KEY      the restart lock of the agent's role, and that of the other role
+#   has_lock=yes                  the agent may use these locks, so --restart-in-turn does
 #   voters=NUMBER, votes=yes      how many voters the datacenter should have, and whether the agent is one
 #   stays_in_catalog=yes          the agent doesn't leave the cluster when it stops
 #   service=NAME                  each service of the agent
@@ -80,6 +81,7 @@ refuse_harmful_export() {
     refuse_old_secrets
     refuse_invalid_certificates
     refuse_downgrade
+    refuse_missing_disk
     refuse_rejected_tokens
     refuse_retired_management_token
 }
@@ -138,6 +140,14 @@ refuse_downgrade() {
     if has_raft_data "$old_data_dir" && is_older_version "$version" "${installed[version]:-$version}"; then
         fail "this export would downgrade the server from Consul ${installed[version]} to $version. Nothing was changed.
 Export the latest inventory. To downgrade on purpose, add --force."
+    fi
+}
+
+# The run would create the directory, and the server would start without its data.
+refuse_missing_disk() {
+    if [[ ${installed[had_data]-} ]] && ! has_raft_data "$old_data_dir" && is_disk_missing; then
+        fail "$old_data_dir had this server's data, so its disk may be missing. Nothing was changed.
+Mount it. To start the server without its data, add --force."
     fi
 }
 

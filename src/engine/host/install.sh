@@ -30,6 +30,7 @@
 # Options of one subcommand:
 #   --diff             check: show the differences of files
 #   --restart-when-safe  apply: restart, roll back or change health checks only while the cluster can spare the host
+#   --restart-in-turn  apply: restart a server if the others have a quorum. Run it on one server at a time
 #   --backup           apply: also save a backup, unless one has worked with these files
 #   --keep-rollback    apply: keep the old files for rollback
 #   --dry-run          remove: only show whether the host is installed
@@ -93,6 +94,7 @@ source "${BASH_SOURCE[0]%/*}/cluster.sh"
 source "${BASH_SOURCE[0]%/*}/restart_lock.sh"
 source "${BASH_SOURCE[0]%/*}/health.sh"
 source "${BASH_SOURCE[0]%/*}/safety.sh"
+source "${BASH_SOURCE[0]%/*}/turns.sh"
 source "${BASH_SOURCE[0]%/*}/apply.sh"
 source "${BASH_SOURCE[0]%/*}/main.sh"
 

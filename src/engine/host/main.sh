@@ -1,8 +1,8 @@
 # The entry point: does what all subcommands need, and then calls the function run_SUBCOMMAND.
 #
-# Globals read: option (the command line), root (the path prefix of an image), subcommand, undo_archive, write_error
+# Globals read: root (the path prefix of an image), subcommand, undo_archive, write_error
 # Globals set: conf (install.conf), host_dir (the files to install), binary, cluster_token, config_dir, data_dir,
-#   export_conf, node, role, secrets_conf, service, service_manager, unit, version
+#   export_conf, node, option (the command line), role, secrets_conf, service, service_manager, unit, version
 
 main() {
     exec 3>&2 # Messages go to descriptor 3, because begin_run redirects the stderr of other programs into a file.
@@ -20,8 +20,13 @@ main() {
         read_settings "$host_dir/export.conf" export_conf
         verify_export
         delete_leftover_management_token
+        if [[ ${option[restart-in-turn]-} && ${export_conf[has_lock]-} ]]; then
+            option[restart-in-turn]='' option[restart-when-safe]=1
+        fi
     elif restarts_only_when_safe; then
         fail '--restart-when-safe needs the output of: consulgen export' 2
+    elif [[ ${option[restart-in-turn]-} ]]; then
+        fail '--restart-in-turn needs the output of: consulgen export' 2
     fi
 
     detect_service_manager
@@ -49,7 +54,7 @@ read_host_settings() {
     local script=${BASH_SOURCE[0]}
     if [[ $script != */* ]]; then script=./$script; fi
     host_dir=${host_dir:-${script%/*}}
-    [[ -r $host_dir/install.conf ]] || fail "$host_dir has no install.conf; name the directory of a host" 2
+    [[ -r $host_dir/install.conf ]] || fail "$host_dir has no install.conf. Use the output of: consulgen export" 2
     read_settings "$host_dir/install.conf" conf
     read_settings "$host_dir/secrets.conf" secrets_conf
     [[ ${conf[unit]+given} ]] || fail "$host_dir/install.conf is incomplete. $COPY_AGAIN"
@@ -70,8 +75,6 @@ refuse_unsupported_use() {
     [[ $root || $EUID == 0 ]] || fail 'run this as root'
     if [[ ${conf[pool]-} ]]; then
         [[ $subcommand == @(check|apply) ]] || fail 'a pool supports only check and apply' 2
-    elif [[ $subcommand == @(check|apply) && $role != load_balancer && ! ${conf[restart_hash]-} ]]; then
-        fail "$host_dir lacks the hashes that decide on a restart. Install the output of: consulgen export" 2
     fi
 }
 

@@ -50,7 +50,7 @@ validate_nginx() {
         contains "$path" "${nginx_files[@]}" || fail "$NGINX_CONF doesn't include $path. Nothing was changed.
 Add \`include ${path%/*}/*.conf;\` $(describe_include_position "$path"), or set os_family."
     done <<<"${conf[nginx_file]}"
-    if [[ $role == load_balancer ]]; then require_stream_support; fi
+    if [[ ${conf[nginx_file]} == */stream.d/* ]]; then require_stream_support; fi
     require_readable_password_files
     refuse_nginx_conflicts
 }

@@ -4,14 +4,14 @@
 # Globals read: conf (install.conf), root (the path prefix of an image), config_dir, is_copy, is_takeover, kind_of,
 #   old_record_file, record_file, state_dir, subcommand, wanted_paths
 
-# Succeeds if the record of another host on this machine lists the file too.
+# Succeeds if another host on this machine has installed or copied the file too.
 is_shared_with_other_host() {
     local path=$1
     local file text
-    for file in "$state_dir"/*.state; do
-        [[ $file != "$record_file" && $file != "$old_record_file" ]] || continue
+    for file in "$state_dir"/*.{state,copied}; do
+        [[ ${file%.*} != @("${record_file%.*}"|"${old_record_file%.*}") ]] || continue
         read_text "$file" text
-        if [[ $text == *" $path"$'\n'* ]]; then return 0; fi
+        if [[ " $text" == *[$' \n']"$path"$'\n'* ]]; then return 0; fi
     done
     return 1
 }

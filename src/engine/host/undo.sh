@@ -36,6 +36,7 @@ save_undo_archive() {
     while IFS= read -r path; do
         if [[ $path ]]; then affected+=("$STATE_DIR/originals$path"); fi
     done < <(list_originals && printf '%s\n' "${removed_files[@]}")
+    if [[ -e $state_dir/$unit.copied ]]; then affected+=("$STATE_DIR/$unit.copied"); fi
     if [[ $has_saved_tokens ]]; then affected+=("$old_data_dir/acl-tokens.json"); fi
     # The keyrings get an inner archive, which the agent's user packs and unpacks.
     if [[ ${option[keyring]} == reset ]]; then
@@ -106,7 +107,7 @@ list_running_units() {
     local name kind
     while read -r name kind; do
         [[ $name && $kind != oneshot && ${stale_units[$name]-} ]] || continue
-        # Another kind of firewall has a unit with the same name, which doesn't stay active.
+        # Another kind of firewall has a unit with the same name, and a rollback loads the old rules anyway.
         if [[ $name != "$unit-firewall.service" ]] && systemctl is-active --quiet "$name"; then
             echo "$name $(systemctl is-enabled "$name")"
         fi

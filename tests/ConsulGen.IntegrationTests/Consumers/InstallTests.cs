@@ -37,7 +37,7 @@ public class InstallTests
             cannot assign requested address
             the old files are back
             tables: 0, files: 0
-            server1: {13 + CountSocketFiles(version)} files changed, consul started
+            server1: {10 + CountSocketFiles(version)} files changed, consul started
             the old files are back
             wrong address: active, old files, new process
             Failed reloading tls configuration
@@ -110,7 +110,7 @@ public class InstallTests
             ("json", Inventory(version, "systemd, config_format: json", SystemdMachine.Address))
         );
 
-        Assert.Equal("server1: 4 files changed, consul reloaded\nserver1: nothing to do\nactive\n", said);
+        Assert.Equal("server1: 3 files changed, consul reloaded\nserver1: nothing to do\nactive\n", said);
     }
 
     [ConditionalTheory(Needs.Systemd)]
@@ -135,8 +135,8 @@ public class InstallTests
         Assert.Equal(
             $"""
             server1: this machine does not have the address 10.79.0.2. If the files are for it, use --force.
-            server1: {5 + CountSocketFiles(version)} files would be changed, consul would be started
-            server1: {5 + CountSocketFiles(version)} files would be changed, consul would be started
+            server1: {2 + CountSocketFiles(version)} files would be changed, consul would be started
+            server1: {2 + CountSocketFiles(version)} files would be changed, consul would be started
 
             """,
             said
@@ -160,17 +160,17 @@ public class InstallTests
 
         Assert.Equal(
             """
-            server1: 6 files changed, consul started
+            server1: 3 files changed, consul started
             server1: copy Consul 1.22.2 to /opt/bin/consul-1.22.2 first
             server1: /opt/bin/consul-1.22.2 doesn't run as Consul 1.22.2. `/opt/bin/consul-1.22.2 version` says: NOEXEC
-            server1: 5 files would be changed, consul needs a restart
+            server1: 4 files would be changed, consul needs a restart
             server1: the old files are back
             consul-1.21.4
             active
             server1: consul is down, and keeps Consul 1.22.2, which may have changed its data. Consul 1.21.4 ran before.
             server1: consul is down, and keeps Consul 1.22.2, which may have changed its data
             consul-1.22.2
-            server1: 5 files changed, consul started
+            server1: 4 files changed, consul started
 
             """,
             Regex.Replace(Regex.Replace(said, "timeout: .*Permission denied", "NOEXEC"), " To roll back.*", "")
@@ -229,6 +229,7 @@ public class InstallTests
         string WithSite(string option) =>
             $$"""
             consul: { version: {{version}} }
+            lint: { ignore: { api-unencrypted: this test is about port 80 } }
             datacenters:
               dc1:
                 servers:
@@ -282,7 +283,7 @@ public class InstallTests
 
         Assert.Equal(
             """
-            server1: 4 files changed, consul started
+            server1: 2 files changed, consul started
             server1: nothing to do
             server1: 1 file changed, consul reloaded
             supervisor rejects its new configuration
@@ -350,12 +351,12 @@ public class InstallTests
         );
 
         const string Cause = "server1: consul did not restart: ==> cannot load data\n";
-        // A host with Consul 1.22 has another unit and three more files, for consul-bind-address.socket.
+        // A host with Consul 1.22 has three more files, for consul-bind-address.socket.
         Assert.Matches(
             $"^{Cause}.*but consul is down. Consul 1.21.4 ran before: install it again.*\n"
                 + "server1: 0 files changed, consul started\n"
                 + $"{Cause}server1: consul is down.*install Consul 1.21.4 again.*snapshot.*\n"
-                + "server1: 4 files changed, consul started\n$",
+                + "server1: 3 files changed, consul started\n$",
             said
         );
     }
@@ -499,7 +500,7 @@ public class InstallTests
         Assert.Equal(
             $"""
             8
-            server1: {13 + CountSocketFiles(version)} files changed, consul started
+            server1: {10 + CountSocketFiles(version)} files changed, consul started
             +log_level = "DEBUG"
             server1: 1 file changed, consul reloaded
             server1: rolled back

@@ -21,16 +21,17 @@ public sealed class LiveReadmeTests
     {
         var inventory = Lab.Example(name, version);
         var readme = Inputs.Build(inventory).Text("README.md");
+        var prometheus = Inputs.Build(inventory).Files.FirstOrDefault(file => file.Path == "prometheus/README.md");
 
         var output = Lab.Run(
             name,
             inventory,
             $"""
             {Prepare}
-            {Block(readme, "Deploy with ConsulGen").TrimEnd()} --yes --new-cluster
+            {Regex.Match(readme, "`(consulgen apply [^`]+)` then deploys").Groups[1].Value} --yes --new-cluster
             add_host prometheus 10.255.0.1
             on prometheus 'groupadd --system prometheus'
-            {(readme.Contains("## Prometheus", StringComparison.Ordinal) ? Block(readme, "Prometheus") : "")}
+            {Regex.Match(prometheus?.Text ?? "", "(?s)```sh\n(.*?)```").Groups[1].Value}
             echo "== verify"
             {Block(readme, "Verify")}
             """
@@ -56,6 +57,16 @@ public sealed class LiveReadmeTests
     [ConsulSince("1.7.3", "supervisor", "ansible")]
     public void a_copy_starts_other_clusters(string version, string name, string tool) =>
         FollowReadme(version, name, tool);
+
+    [ConditionalTheory(Needs.Lab, "rsync", "git", "dig", "script", "supervisord")]
+    [ConsulSince("1.7.3", "ha-lb", "playbook")]
+    [ConsulSince("1.7.3", "ha-lb", "apply")]
+    [ConsulSince("1.7.3", "supervisor", "playbook")]
+    [ConsulSince("1.7.3", "two-agents", "playbook")]
+    [ConsulSince("1.7.3", "external", "playbook")]
+    [ConsulSince("1.7.3", "init", "apply")]
+    public void a_copied_cluster_gets_changes(string version, string name, string tool) =>
+        FollowReadme(version, name, $"rsync CHANGE_WITH={tool}");
 
     [ConditionalTheory(Needs.Lab, "rsync")]
     [ConsulSince("1.7.3")]

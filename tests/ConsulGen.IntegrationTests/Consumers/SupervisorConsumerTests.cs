@@ -48,10 +48,10 @@ public class SupervisorConsumerTests
         Assert.True(ran.ExitCode == 0, ran.Error);
         using var program = JsonDocument.Parse(ran.Out);
         var words = program.RootElement.GetProperty("argv").EnumerateArray().Select(a => a.GetString() ?? "").ToList();
-        // With secrets, a shell first tests the files that precede two hyphens.
+        // With secrets, a shell first tests the file that precedes the command.
         Assert.Equal(
             [host.Setting("binary"), "agent", $"-config-dir={host.Setting("config_dir")}"],
-            words[(words.IndexOf("--") + 1)..]
+            words is ["/bin/sh", "-c", _, _, ..] ? words[4..] : words
         );
         Assert.Equal(host.Setting("unit"), program.RootElement.GetProperty("name").GetString());
         Assert.Equal(host.Setting("unit"), program.RootElement.GetProperty("process").GetString());

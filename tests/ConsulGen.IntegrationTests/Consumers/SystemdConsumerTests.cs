@@ -10,13 +10,13 @@ public class SystemdConsumerTests
     private static readonly string[] OfPackages =
     [
         "/bin/kill",
-        "/bin/mkdir",
         "/bin/sh",
         "/bin/systemctl",
         "/sbin/ip",
+        "/usr/bin/curl",
         "/usr/bin/firewall-cmd",
         "/usr/bin/resolvectl",
-        "/usr/bin/timeout",
+        "/usr/bin/test",
         "/usr/sbin/haproxy",
         "/usr/sbin/keepalived",
         "/usr/sbin/nft",

@@ -110,7 +110,7 @@ public sealed class TokenRightsTests : IDisposable
                 servers: { hosts: { s2: { address: {{Secondary}}, consul: { unit: s2 } } } }
             """;
         var compilation = Inputs.Compile(inventory);
-        var (bundle, topology) = (Inputs.Built(compilation), compilation.Topology);
+        var (bundle, topology) = (Inputs.Built(compilation, vendor: true), compilation.Topology);
         var created = Tool.Run(
             "secrets",
             _directory.Write("inventory.yml", inventory),

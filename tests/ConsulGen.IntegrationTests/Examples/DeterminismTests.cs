@@ -53,7 +53,7 @@ public class DeterminismTests
                 """;
             var compilation = Inputs.Compile(yaml);
             Assert.False(compilation.HasErrors, version);
-            AssertEqual(Inputs.Built(compilation), WithCulture("tr-TR", () => Inputs.Build(yaml)));
+            AssertEqual(Inputs.Built(compilation), WithCulture("tr-TR", () => Inputs.Built(Inputs.Compile(yaml))));
         }
     }
 

@@ -116,7 +116,7 @@ public sealed class MergeTests(ITestOutputHelper output)
     public void a_host_that_one_branch_removes_and_the_other_changes_is_removed(string command)
     {
         using var repository = CreateRepository("remove-db", "upgrade");
-        Assert.Contains("output/prod/hosts/dc1/db3/install.conf", repository.Merge("remove-db", "upgrade", command));
+        Assert.Contains("output/prod/hosts/dc1/db3/setup.sh", repository.Merge("remove-db", "upgrade", command));
 
         repository.Prepare();
 
@@ -170,7 +170,7 @@ public sealed class MergeTests(ITestOutputHelper output)
     private static bool Overlaps(TeamRepository repository, string one, string other)
     {
         const string HostFiles = "output/prod/hosts/dc1/*/";
-        var resized = ListGroups(one, "--diff-filter=AD", "--", HostFiles + "install.conf");
+        var resized = ListGroups(one, "--diff-filter=AD", "--", HostFiles + "setup.sh");
         return resized.Intersect(ListGroups(other, "--", HostFiles + "*")).Any();
 
         // A host is named after its group, with one digit.

@@ -37,9 +37,9 @@ internal sealed class ImageHost : IDisposable
     public void Dispose() => _directory.Dispose();
 
     /// <summary>Replaces the files of the bundle, and keeps the secrets.</summary>
-    public void Build(string inventory, bool vendor = true)
+    public void Build(string inventory)
     {
-        foreach (var file in Inputs.Build(inventory, vendor).Files)
+        foreach (var file in Inputs.Build(inventory).Files)
         {
             const string Host = "hosts/dc1/web1/";
             if (file.Path.StartsWith(Host, StringComparison.Ordinal))

@@ -15,9 +15,9 @@ public sealed class InstallScriptTests : IDisposable
     public void Dispose() => _host.Dispose();
 
     [ConditionalFact(Needs.Time)]
-    public void refuses_files_without_the_hashes_that_decide_on_a_restart()
+    public void refuses_a_committed_bundle_and_names_the_export()
     {
-        _host.Build(ImageHost.Inventory, vendor: false);
+        File.Delete(_host.HostDirectory + "/install.conf");
 
         var ran = _host.Install();
 
@@ -79,7 +79,7 @@ public sealed class InstallScriptTests : IDisposable
     public void removes_a_host_without_those_hashes()
     {
         Assert.Equal(0, _host.Install().ExitCode);
-        _host.Build(ImageHost.Inventory, vendor: false);
+        File.Delete(_host.HostDirectory + "/install.conf");
 
         Assert.Equal(0, _host.Call("remove").ExitCode);
         Assert.False(File.Exists(_host.Root + Config));
@@ -91,7 +91,7 @@ public sealed class InstallScriptTests : IDisposable
         var first = _host.Install();
 
         Assert.Equal((0, ""), (first.ExitCode, first.Error));
-        Assert.EndsWith("web1: 8 files changed\n", first.Out, StringComparison.Ordinal);
+        Assert.EndsWith("web1: 5 files changed\n", first.Out, StringComparison.Ordinal);
         Assert.Contains("node_name = \"web1\"", _host.Read(Config), StringComparison.Ordinal);
         Assert.Equal("first-token\n", _host.Read("/etc/consul.d/agent.token"));
         // Other users must still be able to open the parent directories.

@@ -25,7 +25,8 @@ public sealed class OptionalFileTests
     {
         var compilation = Inputs.Compile($"{Inventory}templates: {{ {template}: false }}");
         var files = Inputs.Built(compilation).Files.ToList();
-        var gone = Inputs.Build(Inventory).Files.Select(file => file.Path).Except(files.Select(file => file.Path));
+        var all = Inputs.Built(Inputs.Compile(Inventory)).Files;
+        var gone = all.Select(file => file.Path).Except(files.Select(file => file.Path));
         var names = gone.Select(path => path.Split("/rootfs")[^1]).Distinct().ToList();
 
         Assert.NotEmpty(names);

@@ -106,7 +106,8 @@ public class ImportProblemTests
             ("consul.service", $"[Service]\nUser=consul\nExecStart=/usr/bin/consul agent -config-dir=.\n{directive}")
         );
 
-        var text = string.Concat(import.WithKnownRelease.Compilation.Build()!.Files.Select(f => f.Content.Text));
+        var bundle = import.WithKnownRelease.Compilation.Build(vendor: true)!;
+        var text = string.Concat(bundle.Files.Select(f => f.Content.Text));
 
         Assert.Matches($"\nRuntimeDirectoryMode=0?{mode[1..]}\n", text);
         Has($"directory={mode} consul consul /run/consul\n", text);

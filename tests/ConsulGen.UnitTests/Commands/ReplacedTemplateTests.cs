@@ -92,10 +92,6 @@ public sealed class ReplacedTemplateTests : IDisposable
             C="s1 5%% $$x"
             Nice=5
 
-            [Unit]
-            Wants=consul-directories.service
-            After=consul-directories.service
-
             """,
             Read("hosts/dc1/s1/rootfs/etc/systemd/system/consul.service")
         );

@@ -60,7 +60,7 @@ public sealed class TakeoverTests : IDisposable
         const string NewUnit = "output/prod/hosts/dc1/s1/rootfs/etc/systemd/system/consul.service";
         Assert.Contains("SupplementaryGroups=ssl-cert", Read(NewUnit), StringComparison.Ordinal);
         Assert.DoesNotMatch("Protect|Capabilit", Read(NewUnit));
-        Assert.Contains("install=external", Read("output/prod/hosts/dc1/s1/install.conf"), StringComparison.Ordinal);
+        Assert.Contains("install: external", Read("prod.yml"), StringComparison.Ordinal);
         Assert.Equal(new ProgramResult(0, "", ""), Verify());
 
         Edit("sandbox: false", "sandbox: true");
@@ -89,7 +89,7 @@ public sealed class TakeoverTests : IDisposable
         _scratch.Write("old/s1/a.hcl", Server + tls);
         Import(version);
         Assert.Equal(new ProgramResult(0, "", ""), Verify());
-        Assert.DoesNotContain("source=", Read("output/prod/hosts/dc1/s1/install.conf"), StringComparison.Ordinal);
+        Assert.DoesNotContain(".pem", Read("output/prod/hosts/dc1/s1/setup.sh"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -29,7 +29,10 @@ public sealed partial class RecipeTests
         ["Take hosts from Ansible"] = ($"dc1/node1/{Config}", "10.0.9.2"),
         ["Register a service on some hosts"] = ("dc1/web2/rootfs/etc/consul.d/service-web.hcl", "//10.0.2.2:80/health"),
         ["Run a script as a health check"] = ($"dc1/client1/{Config}", "check_disk\", \"-w\", \"20%\"]"),
-        ["Run a command when a key changes"] = ("dc1/client1/rootfs/etc/consul.d/consul.json", "\"web/limit\""),
+        ["Run a command when a key changes"] = (
+            "dc1/client1/rootfs/etc/consul.d/consul-watches.json",
+            "\"web/limit\""
+        ),
         ["Change one host's data directory"] = ($"dc1/client2/{Config}", "data_dir = \"/srv/consul\""),
         ["Set a systemd directive"] = ("dc1/node1/rootfs/etc/systemd/system/consul.service", "LimitNOFILE=131072"),
         ["Set an environment variable, such as a proxy"] = (
@@ -63,8 +66,9 @@ public sealed partial class RecipeTests
         var inventory = Compile(ReadBlock(heading));
 
         Assert.Empty(inventory.Findings.Where(f => f.Severity > Severity.Info && !IsAboutAge(f)).Select(Inputs.Show));
-        Assert.Contains(text, Inputs.Built(inventory).Text("hosts/" + file), StringComparison.Ordinal);
-        var before = Inputs.Built(Compile("")).Files.FirstOrDefault(other => other.Path == "hosts/" + file);
+        var after = Inputs.Built(inventory, vendor: true).Text("hosts/" + file);
+        Assert.Contains(text, after, StringComparison.Ordinal);
+        var before = Inputs.Built(Compile(""), vendor: true).Files.FirstOrDefault(f => f.Path == "hosts/" + file);
         Assert.DoesNotContain(text, before?.Text ?? "", StringComparison.Ordinal);
     }
 

@@ -10,6 +10,7 @@ public sealed class FeatureDefaultTests
     private const string Config = Server + "rootfs/etc/consul.d/consul.hcl";
     private const string Acl = "cluster/dc1/acl.json";
     private const string Unit = Server + "rootfs/etc/systemd/system/consul.service";
+    private const string DropIn = Unit + ".d/consulgen-bind-address.conf";
     private const string Site = "server_name: c.example.org, ssl_certificate: /c.pem, ssl_certificate_key: /c.key";
     private const string Alerts = "prometheus: { scrape_agents: true, alerts: true";
     private const string Entry = "config_entries: [{ kind: service-defaults, name: web, protocol: http }]\n";
@@ -38,7 +39,8 @@ public sealed class FeatureDefaultTests
     [InlineData("kv: { shop/color: red }", "cluster/dc1/kv.json", "shop/color")]
     [InlineData("apps: { shop: { user: shop } }", Acl, "app-shop")]
     [InlineData("services: { web: { port: 80 } }", Acl, "service-web")]
-    [InlineData(Entry + "agent: { enable_local_script_checks: true }", Unit, "CONSUL_HTTP_ADDR")]
+    [InlineData(Entry + "agent: { enable_local_script_checks: true }", DropIn, "CONSUL_HTTP_ADDR")]
+    [InlineData(Entry + "systemd: { Service: { ExecStart: /opt/start } }", DropIn, "CONSUL_HTTP_ADDR")]
     public void a_feature_works_without_a_warning(string line, string file, string text)
     {
         var inventory = Compile(line);
@@ -54,7 +56,6 @@ public sealed class FeatureDefaultTests
     [InlineData("servers: { site: { server_name: c.example.org } }", "`site.ssl_certificate`")]
     [InlineData($"load_balancers: {{ site: {{ {Site} }}, hosts: {{ lb1: {{ address: 10.0.2.1 }} }} }}", "`ui: true`")]
     [InlineData($"{Entry}agent: {{ enable_local_script_checks: true, {Script} }}", "`clients`")]
-    [InlineData(Entry + "systemd: { Service: { ExecStart: /opt/start } }", "CONSUL_HTTP_ADDR")]
     public void or_an_error_names_the_missing_line(string line, string help) =>
         Assert.Contains(
             help,

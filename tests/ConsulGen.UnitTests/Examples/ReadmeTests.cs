@@ -28,18 +28,22 @@ public class ReadmeTests
             .Split('\n')
             .Where(l => l.StartsWith("## ", StringComparison.Ordinal));
         Assert.Equal(
-            [
-                "Members",
-                "Files",
-                "What runs on the hosts",
-                "Deploy",
-                "Deploy with Ansible",
-                "Deploy with ConsulGen",
-                "Verify",
-                "Roll back",
-            ],
+            ["Members", "What runs on the hosts", "Deploy", "Change", "Verify", "Roll back"],
             titles.Select(title => title[3..])
         );
+    }
+
+    [Fact]
+    public void it_tells_servers_with_the_same_name_apart()
+    {
+        const string Second = "servers: { hosts: { \"s[2:4]\": { address: \"10.1.0.[1:3]\" } } }";
+        var text = Readme(
+            $"dc1: {{ {Servers}, backup: true }}, dc2: {{ {Second} }}",
+            "agent: { primary_datacenter: dc1 }\n"
+        );
+
+        Assert.Contains("| `consul` | all servers |", text, StringComparison.Ordinal);
+        Assert.Contains(@"| `consul-backup` | s\[1:3\] of dc1 |", text, StringComparison.Ordinal);
     }
 
     [Fact]

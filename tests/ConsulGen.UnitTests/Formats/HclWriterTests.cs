@@ -5,7 +5,7 @@ namespace ConsulGen.Tests.Formats;
 public class HclWriterTests
 {
     [Fact]
-    public void writes_attributes_in_the_order_of_the_map()
+    public void writes_attributes_and_blocks_in_the_order_of_the_map()
     {
         var text = HclWriter
             .Write(
@@ -31,10 +31,12 @@ public class HclWriterTests
             node_name = "n1"
             server = true
             bootstrap_expect = 3
-            ports = {
+
+            ports {
               http = 8500
               dns = -1
             }
+
             retry_join = ["172.16.0.1", "172.16.0.2"]
             node_meta = {}
             start_join = []
@@ -60,7 +62,7 @@ public class HclWriterTests
 
         Assert.Equal(
             """
-            service = {
+            service {
               checks = [
                 {
                   http = "http://a"

@@ -5,45 +5,95 @@ public sealed class AgentUnitTests
 {
     private const string Variable = "CONSUL_HTTP_ADDR=unix:///run/consul-bind-address.sock";
     private const string Wrapper = $"/bin/sh -c 'export \"$$0\" && exec \"$$@\"' {Variable}";
+    private const string Unit = "consul.service";
+    private const string DropIn = "consul.service.d/consulgen-bind-address.conf";
 
     [Theory]
     [InlineData("/opt/run-consul")]
     [InlineData("-!/bin/nice consul agent")]
     [InlineData("@/usr/bin/consul a-name agent")]
     [InlineData("/opt/a$b $FLAGS")]
-    public void an_own_command_stays_as_it_is_written(string own) =>
-        Assert.Equal([own], ReadValues("ExecStart", $"ExecStart: '{own}'"));
-
-    [Fact]
-    public void the_built_in_command_gets_the_socket_for_the_bind_address() =>
-        Assert.StartsWith(Wrapper, Assert.Single(ReadValues("ExecStart", "Nice: 1")), StringComparison.Ordinal);
-
-    [Fact]
-    public void own_commands_run_after_the_wait_and_null_removes_it()
+    public void an_own_command_stays_as_it_is_written_and_gets_the_socket(string own)
     {
-        var wait = Assert.Single(ReadValues("ExecStartPost", "Nice: 1"));
-        Assert.Equal([wait, "/bin/true"], ReadValues("ExecStartPost", "ExecStartPost: /bin/true"));
-        Assert.Empty(ReadValues("ExecStartPost", "ExecStartPost: null"));
+        var settings = Directives($"ExecStart: '{own}'");
+
+        Assert.Equal([own], ReadValues(Unit, "ExecStart", settings));
+        Assert.Equal([Variable], ReadValues(DropIn, "Environment", settings));
+    }
+
+    [Fact]
+    public void neither_the_unit_nor_its_drop_ins_have_a_shell()
+    {
+        var files = Build("gossip: true, tls: true, firewall: firewalld, backup: true, apps: { n: { user: n } }")
+            .Files.Where(file => file.Path.Contains("/system/" + Unit, StringComparison.Ordinal));
+
+        Assert.Equal(3, files.Count());
+        Assert.All(files, file => Assert.DoesNotContain("sh -c", file.Text, StringComparison.Ordinal));
     }
 
     [Theory]
-    [InlineData("TimeoutStartSec: 10", "5")]
-    [InlineData("TimeoutSec: 25s", "12.5")]
-    [InlineData("TimeoutStartSec: 0", "30")]
-    [InlineData("TimeoutStartSec: 2min", "30")]
-    public void the_wait_ends_before_systemd_would_stop_the_agent(string directive, string seconds) =>
-        Assert.Equal(seconds, ReadValues("ExecStartPost", directive)[0].Split(' ')[1]);
-
-    private static List<string> ReadValues(string key, string directives)
+    [InlineData("ExecStop: /usr/local/bin/consul leave", "", "/usr/local/bin/consul agent -config-dir=/etc/consul.d")]
+    [InlineData("EnvironmentFile: /etc/default/consul, ExecStart: '-/opt/run $FLAGS'", "-", "/opt/run $FLAGS")]
+    public void only_the_agent_gets_the_socket_if_the_unit_has_other_commands(string own, string prefix, string command)
     {
-        var inventory = $$"""
+        Assert.Equal(["", $"{prefix}{Wrapper} {command}"], ReadValues(DropIn, "ExecStart", Directives(own)));
+        Assert.Empty(ReadValues(DropIn, "Environment", Directives(own)));
+    }
+
+    [Theory]
+    [InlineData("gossip: true", false)]
+    [InlineData("apps: { n: { user: n } }", true)]
+    [InlineData("systemd: { Unit: { Before: shop.service } }", true)]
+    [InlineData("apps: { n: { user: n } }, systemd: { Service: { ExecStartPost: null } }", false)]
+    public void the_unit_waits_for_the_api_only_if_something_needs_it(string settings, bool waits) =>
+        Assert.Equal(waits ? 1 : 0, ReadValues(Unit, "ExecStartPost", settings).Count);
+
+    [Theory]
+    [InlineData("TimeoutStartSec: 10", 5)]
+    [InlineData("TimeoutSec: 25s", 12)]
+    [InlineData("TimeoutStartSec: 0", 30)]
+    [InlineData("TimeoutStartSec: 2min", 30)]
+    public void own_commands_follow_a_wait_that_ends_before_systemd_would_stop_the_agent(string directive, int seconds)
+    {
+        var commands = ReadValues(Unit, "ExecStartPost", Directives($"ExecStartPost: /bin/true, {directive}"));
+
+        Assert.Contains($" --retry-max-time {seconds} ", commands[0], StringComparison.Ordinal);
+        Assert.Equal("/bin/true", commands[1]);
+    }
+
+    [Theory]
+    [InlineData("nftables")]
+    [InlineData("ufw")]
+    [InlineData("firewalld")]
+    public void the_agent_pulls_in_its_firewall_and_its_backups(string tool)
+    {
+        const string Check = "consul.service.d/consulgen-firewall.conf";
+        var settings = $"firewall: {tool}, backup: true";
+
+        Assert.Contains("consul-backup.timer", ReadValues(Unit, "Wants", settings));
+        Assert.Equal(["consul-firewall.service"], ReadValues(Check, "Wants", settings));
+        Assert.Equal(
+            ["+/bin/systemctl is-active --quiet consul-firewall.service"],
+            ReadValues(Check, "ExecStartPre", settings)
+        );
+        Assert.Equal(["yes"], ReadValues("consul-firewall.service", "RemainAfterExit", settings));
+        // With Requires, a restart of the firewall would restart the agent.
+        Assert.Empty(ReadValues(Check, "Requires", settings));
+    }
+
+    private static string Directives(string directives) => $"systemd: {{ Service: {{ {directives} }} }}";
+
+    private static Bundle Build(string settings) =>
+        Inputs.Build(
+            $$"""
             consul: { version: 1.22.7 }
-            systemd: { Service: { {{directives}} } }
-            datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }
-            """;
-        var bundle = Inputs.Built(Inputs.Compile(inventory));
-        var unit = bundle.Text("hosts/dc1/s1/rootfs/etc/systemd/system/consul.service");
-        var lines = IniFile.Parse(unit).Find("Service", key).Where(line => !StartGuards.IsGuard(line));
-        return [.. lines.Select(line => line.Setting!.Value.Value)];
+            datacenters: { dc1: { {{settings}}, servers: { hosts: { s1: { address: 10.0.0.1 } } } } }
+            """
+        );
+
+    private static List<string> ReadValues(string file, string key, string settings)
+    {
+        var unit = IniFile.Parse(Build(settings).Text("hosts/dc1/s1/rootfs/etc/systemd/system/" + file));
+        return [.. unit.Directives.Select(line => line.Setting!.Value).Where(s => s.Key == key).Select(s => s.Value)];
     }
 }

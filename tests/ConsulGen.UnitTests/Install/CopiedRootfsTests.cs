@@ -4,7 +4,7 @@ namespace ConsulGen.Tests.Install;
 public sealed class CopiedRootfsTests
 {
     private const string Host = "hosts/dc1/s1/";
-    private const string Modes = Host + "rootfs/etc/tmpfiles.d/consulgen-consul.conf";
+    private const string Setup = Host + "setup.sh";
     private const string Unit = Host + "rootfs/etc/systemd/system/consul.service";
 
     [Theory]
@@ -32,43 +32,79 @@ public sealed class CopiedRootfsTests
     }
 
     [Theory]
-    [InlineData("agent: { data_dir: /data/consul }", "/data")]
-    [InlineData("agent: { data_dir: /opt/shop }", "/opt/shop")]
-    [InlineData("consul: { config_dir: /etc/shop }", "/etc/shop ")]
-    [InlineData("consul: { config_dir: /opt/consul-bin, binary: /opt/consul-bin/consul }", "/opt/consul-bin ")]
-    public void tmpfiles_leaves_out_directories_that_may_be_mounted_later_or_shared(string settings, string path) =>
-        Assert.DoesNotContain(" " + path, Build(settings)[Modes], StringComparison.Ordinal);
+    [InlineData("consul: { config_dir: /etc/shop }", "/etc/shop")]
+    [InlineData("consul: { config_dir: /opt/consul-bin, binary: /opt/consul-bin/consul }", "/opt/consul-bin")]
+    public void setup_leaves_a_config_dir_alone_that_may_be_shared(string settings, string path) =>
+        Assert.DoesNotContain($" {path}\n", Build(settings)[Setup], StringComparison.Ordinal);
 
     [Fact]
-    public void tmpfiles_has_the_modes_of_install_conf()
+    public void setup_has_the_files_and_modes_of_install_conf()
     {
-        const string Line = @"(?m)^(?:secret_)?file=(?!0644)(\S+ \S+ \S+) \S+ (.*)";
         var files = Build("gossip: true, tls: true, files: { a: { dest: /etc/a b, text: a, mode: '0600' } }");
 
         var expected =
-            from match in Regex.Matches(files[Host + "install.conf"], Line)
-            select $"z {Systemd.PathWord(match.Groups[2].Value)} {match.Groups[1].Value}";
-        Assert.Equal(5, expected.Count());
-        Assert.Empty(expected.Except(files[Modes].Split('\n')));
+            from match in Regex.Matches(files[Host + "install.conf"], @"(?m)^(?:secret_)?file=(\S+ \S+) (\S+) \S+ (.*)")
+            select $"own {match.Groups[1].Value}:{match.Groups[2].Value} {Shell.Word(match.Groups[3].Value)}";
+        Assert.Equal(6, expected.Count());
+        Assert.Equal(
+            expected.Append("own 0640 root:consul /etc/consul.d/secrets.json").Order(),
+            files[Setup].Split('\n').Where(line => line.StartsWith("own ", StringComparison.Ordinal)).Order()
+        );
     }
 
-    [Fact]
-    public void a_new_service_changes_no_declaration()
+    [Theory]
+    [InlineData("1.21.4")]
+    [InlineData("1.14.11")]
+    public void no_file_defines_an_unmanaged_service(string version)
     {
-        var one = Build("services: { a: { port: 1 } }");
-        Assert.Equal(one[Modes], Build("services: { b: { port: 2 }, c: { port: 3 } }")[Modes]);
+        const string Security = "acl: true, gossip: true, tls: true";
+        var files = Build($"consul: {{ version: {version} }}, {Security}, services: {{ b: {{ managed: false }} }}");
+
+        var own = files.Where(file => file.Key.StartsWith(Host, StringComparison.Ordinal));
+        Assert.All(own, file => Assert.DoesNotMatch("\"b\"|service-b", file.Value));
     }
 
     [Fact]
-    public void no_pattern_matches_the_file_of_an_unmanaged_service()
+    public void an_agent_that_runs_as_root_gets_no_user() =>
+        Assert.DoesNotContain("useradd", Build("consul: { user: root }")[Setup], StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("gossip: true", "")]
+    [InlineData("services: { a: { port: 1, token: { secret: token } } }", " secrets.json")]
+    public void a_committed_host_has_only_what_a_reviewer_needs(string settings, string template)
     {
-        var modes = Build("services: { a: { port: 1 }, b: { port: 2, managed: false } }")[Modes];
-        Assert.Equal(["service-a.hcl"], Regex.Matches(modes, @"service-\S+").Select(match => match.Value));
+        var paths = Inputs.Built(Inputs.Compile(Inventory(settings))).Files.Select(file => file.Path.Split('/'));
+
+        var names = paths.Where(path => path is ["hosts", _, _, _]).Select(path => path[^1]).OrderDescending();
+        Assert.Equal("setup.sh" + template, string.Join(' ', names));
     }
 
-    [Fact]
-    public void an_agent_that_runs_as_root_declares_no_user() =>
-        Assert.DoesNotMatch("/sysusers.d/", string.Concat(Build("consul: { user: root }").Keys));
+    [Theory]
+    [InlineData("{ type: key, key: a, args: [/bin/a] }")]
+    [InlineData("{ type: key, key: a, args: [/bin/a, a] }, { type: key, key: b, args: [/bin/a, b] }")]
+    public void watches_rename_no_file(string watches)
+    {
+        const string Directory = Host + "rootfs/etc/consul.d/";
+        var paths = Build($"agent: {{ watches: [{watches}] }}").Keys;
+
+        Assert.Equal(
+            [Directory + "consul-watches.json", Directory + "consul.hcl"],
+            paths.Where(path => path.StartsWith(Directory, StringComparison.Ordinal))
+        );
+    }
+
+    [Theory]
+    [InlineData("client1", 110)]
+    [InlineData("server1", 175)]
+    public void a_host_of_init_is_short_enough_to_review(string host, int maxLines)
+    {
+        using var scratch = new ScratchDirectory();
+        Assert.Equal(0, Tool.Run("init", scratch["inventory.yml"]).ExitCode);
+
+        var files = Inputs.Built(Inputs.Compile(File.ReadAllText(scratch["inventory.yml"]))).Files;
+        var texts = files.Where(file => file.Path.Split('/') is ["hosts", _, var name, ..] && name == host);
+        Assert.InRange(texts.Sum(file => file.Text.Count('\n')), 50, maxLines);
+    }
 
     [Theory]
     [InlineData("gossip: true", true)]

@@ -10,6 +10,7 @@ public class FileEffectTests
     [InlineData("", "consul: { config_format: json }", FileEffect.Reload, "")]
     [InlineData("", "systemd: { Service: { Nice: 1 } }", FileEffect.Restart, "")]
     [InlineData("consul: { version: 1.21.4 }", "consul: { version: 1.21.4, unit_dir: /etc/u }", FileEffect.Restart, "")]
+    [InlineData("", "apps: { shop: { user: shop } }", FileEffect.None, "")]
     [InlineData("", "backup: {}", FileEffect.None, "consul-backup.timer")]
     [InlineData("dns_forward: dnsmasq", "dns_forward: unbound", FileEffect.None, "dnsmasq.service unbound.service")]
     [InlineData("", "files: { a: { dest: /etc/sysctl.d/a, text: a } }", FileEffect.None, "systemd-sysctl.service")]

@@ -117,7 +117,8 @@ public sealed class MonitoringTests
     {
         var bundle = Inputs.Built(Compile("scrape_agents: true, " + keys));
 
-        Assert.Equal(isNobody, bundle.Text("README.md").Contains("names no Alertmanager", StringComparison.Ordinal));
+        var readme = bundle.Text("prometheus/README.md");
+        Assert.Equal(isNobody, readme.Contains("names no Alertmanager", StringComparison.Ordinal));
         Assert.NotEqual(isNobody, bundle.Text("prometheus/prometheus.yml").Contains("9093", StringComparison.Ordinal));
     }
 

@@ -139,7 +139,7 @@ on "$full" 'rm /opt/consul/filler && systemctl restart consul'
 eventually launch status
 
 title 'a certificate that was replaced by hand expires in 3 days'
-find_setting() { sed -n "s/^$1=//p" bundles/prod/hosts/dc1/server2/install.conf; }
+find_setting() { sed -n "s/^$1=//p" "$LAB/run/vendored/prod/hosts/dc1/server2/install.conf"; }
 on server2 "openssl req -new -subj /CN=server.dc1.consul -key $(find_setting rpc_key) \
     -addext subjectAltName=DNS:server.dc1.consul,DNS:localhost,IP:127.0.0.1" |
     openssl x509 -req -copy_extensions copy -days 3 -CA secrets/ca.pem -CAkey secrets/ca-key.pem -set_serial 1 |

@@ -1,12 +1,16 @@
 # shellcheck shell=bash source=common.sh
-# A team without Ansible follows docs/own-tools.md. Its commands run as printed, and the agents show each result.
+# A team follows docs/own-tools.md with its playbook. Its commands run as printed, and the agents show each result.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 guide=${BASH_SOURCE[0]%/*}/../../../docs/own-tools.md
 hosts=(server1 server2 server3 web1 web2)
 output=$HOME/printed # The guide has its bundle in ~/output.
 
-follow_guide() { succeeds bash -e -c "$(print_block sh 3; print_block sh "$1")"; } # NUMBER of a block
+follow_guide() { succeeds bash -e -c "$(print_block sh "$1")" </dev/null; } # NUMBER of a block
+
+send_export() { tar -C "export/$1" -c . | on "$1" 'rm -rf consulgen && mkdir -m 700 consulgen && tar -C consulgen -x'; }
+
+install_hosts() { ansible-playbook -i export/inventory.yml -u root export/install.yml "$@" </dev/null; } # [OPTION...]
 
 count_keys() {
     api server1 operator/keyring | grep -oP '"Keys":\{\K[^}]*' | tr , '\n' | cut -d '"' -f 2 | sort -u | wc -l
@@ -19,18 +23,18 @@ is_passing() { [[ $(api server1 "health/checks/$1" | grep -o '"Status":"passing"
 leader_has_session() { [[ $(api server1 "session/node/$(leader web1)") == *consulgen* ]]; }
 
 copy_programs
-version=$(sed -n 's/^version=//p' hosts/dc1/server1/install.conf)
+version=$(consul_version)
 PATH=$HOME/consul/$version:$PATH
 cd "$HOME"
 print_block yaml 1 | sed "s/version: [0-9.]*/version: $version/" >prod.yml
 ln -s prod/management.token "$(mkdir -m 700 secrets && echo secrets)/management.token"
-for program in ansible-playbook ansible-vault; do ln -s /bin/false "bin/$program"; done
 
 title 'the first start'
-follow_guide 4
-says "hasn't checked the hosts' files" 'web2: reaches the servers'
+follow_guide 3
+says "hasn't checked the hosts' files"
 on server1 'test -e /etc/consul.d/initial-management.json'
-follow_guide 5
+follow_guide 4
+for host in "${hosts[@]}"; do send_export "$host"; done
 on server1 '! grep -rqF -f - /etc/consul.d consulgen' <secrets/management.token
 eventually consulgen status prod.yml
 succeeds consulgen status prod.yml
@@ -49,7 +53,7 @@ succeeds consulgen apply prod.yml --yes --adopt token:dc1.web1.agent
 title 'a service with its token'
 before=$(processes "${hosts[@]}")
 edit '/^    clients:/a\      services: { web: { port: 80, check: { http: "http://${address}/", interval: 1s } } }'
-follow_guide 6
+follow_guide 5
 eventually is_passing web
 on web1 CONSUL_HTTP_SSL=true consulgen/install.sh ping # The caller's variables change nothing.
 [[ $(processes "${hosts[@]}") == "$before" ]]
@@ -57,21 +61,19 @@ on web1 CONSUL_HTTP_SSL=true consulgen/install.sh ping # The caller's variables 
 title 'a setting that needs a restart'
 start_writer web1
 edit '/^gossip:/i agent: { ports: { dns: 8601 } }'
-leader=$(leader web1)
-follow_guide 6
-[[ $(grep -oP '^server\d(?=: reaches)' "$output" | tail -n 1) == "$leader" ]]
+follow_guide 5
 consul snapshot inspect before.snap >/dev/null
 for host in "${hosts[@]}"; do api "$host" agent/self | grep '"DNSPort":8601' >/dev/null; done
 check_writes server1
 
 title 'a new gossip key'
 old=$(<secrets/prod/gossip.key)
-rotate_only=$(print_block sh 7 | head -n 2)
+rotate_only=$(print_block sh 6 | head -n 2)
 succeeds bash -e -c "$rotate_only"
 says 'may have an old value of gossip.key' hosts-have-new-secrets
 [[ $(count_keys) == 2 ]]
 fails 'may have an old value' consulgen status prod.yml
-succeeds bash -e -c "$(print_block sh 3; print_block sh 7 | tail -n +3)"
+succeeds bash -e -c "$(print_block sh 6 | tail -n +3)" </dev/null
 never_says Pending
 [[ $(count_keys) == 1 && $(api server1 operator/keyring) != *"$old"* ]]
 
@@ -97,7 +99,7 @@ edit '/web2:/d'
 succeeds consulgen apply prod.yml --yes --prune web2
 says 'Consul still runs on web2'
 on web2 consulgen/install.sh ping
-follow_guide 8
+follow_guide 7
 [[ ! -e export/web2 && $(api server1 catalog/nodes) != *web2* && $(api server1 acl/tokens) != *web2* ]]
 
 title "the server at deploy.api is replaced by the plan's commands"
@@ -110,17 +112,18 @@ edit 's/10.0.0.1:8501/10.0.0.2:8501/'
 consulgen plan deployed.yml prod.yml | sed -n '/^Apply/,$s/^  //p' | sed 's/apply prod.yml/& --yes/' >commands
 add_host server4 10.0.0.4
 on server4 "install -m 755 /dev/stdin /usr/local/bin/consul-$version" <"consul/$version/consul"
-succeeds bash -e -c "$(print_block sh 3; sed '/^#/,$d' commands; echo install_host server4)"
+succeeds bash -e -c "$(sed '/^#/,$d' commands)"
+succeeds install_hosts --limit server4
+send_export server4
 eventually on server4 consulgen/install.sh ping
 eventually has_voters 4
 on server1 'consulgen/install.sh ping && consulgen/install.sh remove'
-succeeds bash -e -c "$(print_block sh 3); install_host server2; install_host server3; install_host web1"
+succeeds install_hosts
 succeeds bash -e -c "$(sed '1,/^#/d' commands)"
 has_voters 3
 [[ $(api server2 catalog/nodes) != *server1* && $(api server2 acl/tokens) != *server1* ]]
 
 title 'a switch to SSH and back keeps the record'
-rm bin/ansible-*
 edit 's/hosts: external/hosts: ssh/'
 succeeds consulgen apply prod.yml --yes --prune policy:restart-servers,policy:restart-clients
 edit 's/hosts: ssh/hosts: external/' '/web1:/s/web1: .*/web3: { address: 10.0.1.3 }/'

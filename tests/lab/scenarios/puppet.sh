@@ -11,7 +11,7 @@ update_cluster() { succeeds consulgen apply "$INVENTORY" -o bundles --yes "$@"; 
 publish() { # [OPTION OF export...]. Each host is its own Puppet server.
     local host
     succeeds consulgen export "$INVENTORY" -o export "$@"
-    bash -e -c "$(print_block sh 9)"
+    bash -e -c "$(print_block sh 8)"
     for host in "${hosts[@]}"; do
         on "$host" "umask 077 && mkdir -p /srv/consulgen && cat >/srv/consulgen/$host.tgz" <"packed/$host.tgz"
     done

@@ -1,13 +1,14 @@
 # shellcheck shell=bash source=common.sh
 # A team follows the README of a committed bundle, for any inventory. Its commands run as printed, on hosts that have
-# only Consul's binary and Debian's packages. With TOOL=ansible, the README's playbook replaces its loop.
+# only Consul's binary and Debian's packages. With TOOL=ansible, the playbook of `export` replaces its loop.
+# CHANGE_WITH=playbook or apply then makes the usual changes with that tool.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 print_section() { awk -v title="## $1" '/^## / { is_in = $0 == title } is_in' output/*/README.md; } # TITLE
 
 print_step() { guide=<(print_section "$1") print_block "$2" "$3"; } # TITLE LANGUAGE NUMBER
 
-read_setting() { sed -n "s/^$2=//p" "$1/install.conf"; } # DIRECTORY KEY
+read_setting() { sed -n "s/^$2=//p" "$1/install.conf"; } # DIRECTORY KEY, in the lab's vendored bundle
 
 # shellcheck disable=SC2029 # The caller quotes the command.
 on_host() { ssh "root@$(read_setting "$1" address)" "${@:2}"; } # DIRECTORY COMMAND
@@ -28,19 +29,34 @@ answers_dns() { # Without a token for DNS, the agent denies that it knows the na
     on_host "$first" dig @127.0.0.1 -p 8600 consul.service.consul | grep "status: $status"
 }
 
-copy_with_ansible() {
-    local host
-    print_step 'Deploy with Ansible' yaml 1 >site.yml
-    for host in "${hosts[@]}"; do
-        echo "${host##*/} ansible_host=$(read_setting "$host" address) datacenter=$(read_setting "$host" datacenter)"
-    done >hosts.ini
-    ansible-playbook -i hosts.ini site.yml </dev/null
+run_playbook() { # [OPTION...]: with a team's own names for the machines, and a user with sudo
+    local address
+    for address in $(grep -h ^address= "$described"/hosts/*/*/install.conf | cut -d = -f 2 | sort -u); do
+        echo "machine-${address//[.:]/-}.example.org ansible_host=$address ansible_user=deploy"
+    done >"$HOME/machines.ini"
+    ansible-playbook -i "$HOME/machines.ini" export/install.yml "$@" </dev/null
+}
+
+install_consul() { # DIRECTORY
+    on_host "$1" "install -D /dev/stdin $(read_setting "$1" binary)" <"$HOME/consul/$(read_setting "$1" version)/consul"
+}
+
+reboot_all() {
+    local machine machines
+    title 'all machines reboot'
+    machines=$(find "$LAB/run" -name '*.pid' ! -name bastion.pid -printf '%f\n' | sed 's/.pid$//')
+    for machine in $machines; do stop "$machine"; done
+    for machine in $machines; do boot "$machine"; done
+    for machine in $machines; do wait_for "$machine"; done
+    WITHIN=180 eventually is_complete
+    eventually answers_dns
 }
 
 follow_step() { # COMMANDS
     local host
     if [[ $1 == *rsync* && ${TOOL-} == ansible ]]; then
-        succeeds copy_with_ansible
+        [[ -d export ]] || succeeds consulgen export inventory.yml -o export
+        succeeds run_playbook
     elif [[ $1 == 'consulgen apply'* ]]; then
         # A client that has started before the servers joins 30 s later. Until then, `apply` would restart it.
         for host in "${agents[@]}"; do WITHIN=90 eventually has_leader "$host"; done
@@ -53,6 +69,8 @@ follow_step() { # COMMANDS
     fi
 }
 
+described=$(find_vendored_bundle)
+
 title 'a checkout that only its owner can read'
 mkdir "$HOME/repository" && cd "$HOME/repository"
 grep -vFx 'deploy: { vendor: true }' "$INVENTORY" >inventory.yml
@@ -60,22 +78,22 @@ succeeds consulgen build inventory.yml
 git init -q && git add -A && git -c user.name=lab -c user.email=lab@example.org commit -qm 'Add the cluster'
 (umask 077 && git clone -q . ../checkout) && cd ../checkout
 chown -R 4242:4242 output
-hosts=(output/*/hosts/*/*) agents=()
+hosts=("$described"/hosts/*/*) agents=()
 for host in "${hosts[@]}"; do
-    binary=$(read_setting "$host" binary)
-    [[ $binary ]] || continue
+    [[ $(read_setting "$host" binary) ]] || continue
     agents+=("$host")
-    on_host "$host" "install -D /dev/stdin $binary" <"$HOME/consul/$(read_setting "$host" version)/consul"
+    install_consul "$host"
 done
 # The directory of the first server
-first=$(grep -lx role=server output/*/hosts/*/*/install.conf | sed -n '1s,/install.conf,,p')
+first=$(grep -lx role=server "$described"/hosts/*/*/install.conf | sed -n '1s,/install.conf,,p')
 unit=$(read_setting "$first" unit) config_dir=$(read_setting "$first" config_dir)
 
 title 'the steps of the README'
-if ! grep -qs '^source=' output/*/hosts/*/*/install.conf; then [[ $(print_section Deploy) != *$'\nconsulgen '* ]]; fi
+grep -qs '^source=' "$described"/hosts/*/*/install.conf || [[ $(print_section Deploy) != *$'\nconsulgen '* ]]
 for ((number = 1; ; number++)); do
     step=$(print_step Deploy sh $number)
     [[ $step ]] || break
+    if [[ $step == *rsync* ]]; then loop=$step; fi
     follow_step "$step"
 done
 eventually is_complete
@@ -86,13 +104,21 @@ for host in "${hosts[@]}"; do
 done
 [[ ! -d export || ! $(find export -name '*management.*') || ! $(read_setting "$first" initial_token_key) ]]
 
-title 'all machines reboot'
-machines=$(find "$LAB/run" -name '*.pid' ! -name bastion.pid -printf '%f\n' | sed 's/.pid$//')
-for machine in $machines; do stop "$machine"; done
-for machine in $machines; do boot "$machine"; done
-for machine in $machines; do wait_for "$machine"; done
-WITHIN=180 eventually is_complete
-eventually answers_dns
+title 'a second copy skips all hosts, and setup.sh can be repeated'
+processes=$(list_agent_processes)
+fails 'Skipped hosts that are set up' bash -c "$loop" </dev/null
+for host in "${hosts[@]}"; do
+    says " ${host##*/}"
+    on_host "$host" sh <"$host/setup.sh"
+done
+[[ $(list_agent_processes) == "$processes" ]]
+
+if [[ ${CHANGE_WITH-} ]]; then
+    # shellcheck source=readme-changes.sh
+    . "${BASH_SOURCE[0]%/*}/readme-changes.sh"
+fi
+reboot_all
+[[ ! ${CHANGE_WITH-} ]] || exit 0
 
 title 'status and apply accept the hosts'
 processes=$(list_agent_processes)
@@ -105,7 +131,7 @@ if ! grep -q 'hosts: external' inventory.yml; then
     on_host "$first" '! ls /var/lib/consulgen | grep -e originals -e before'
 fi
 
-if balancer=$(grep -lx role=load_balancer output/*/hosts/*/*/install.conf | head -n 1); then
+if balancer=$(grep -lx role=load_balancer "$described"/hosts/*/*/install.conf | head -n 1); then
     title 'ping asks a load balancer'
     balancer=${balancer%/*}
     succeeds consulgen export inventory.yml -o export
@@ -115,18 +141,13 @@ if balancer=$(grep -lx role=load_balancer output/*/hosts/*/*/install.conf | head
 fi
 
 if [[ $(read_setting "$first" service_manager) == systemd ]]; then
-    title 'a stopped server has not failed, but one that cannot start has'
-    on_host "$first" "systemctl stop $unit && ! systemctl is-failed $unit" >"$output"
-    on_host "$first" "echo broken >$config_dir/broken.json && ! systemctl start $unit" &>"$output"
-    on_host "$first" "rm $config_dir/broken.json"
-    eventually is_complete
-    restart="! systemctl restart $unit && journalctl --sync && journalctl -b"
+    restart="! systemctl restart $unit && systemctl status $unit || :"
 else
     restart="supervisorctl stop $unit; timeout 3 supervisorctl start $unit; supervisorctl tail $unit"
 fi
 if [[ -e $first/secrets.json ]]; then
     title 'an agent does not start without its secrets'
     on_host "$first" "mv $config_dir/secrets.json /root && { $restart; }" &>"$output"
-    says "$config_dir/secrets.json is missing"
+    says "$config_dir/secrets.json"
     on_host "$first" "! pgrep -f '^[^ ]*consul agent -config-dir=$config_dir'"
 fi

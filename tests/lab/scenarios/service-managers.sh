@@ -87,7 +87,8 @@ for host in "${hosts[@]}"; do
 done
 eventually all_answer
 
-title 'at boot, a unit after Consul finds its API'
+change 'at boot, a unit after Consul finds its API' \
+    's/systemd: { Service:/systemd: { Unit: { Before: app.service }, Service:/'
 on systemd1 'cat >/etc/systemd/system/app.service && systemctl enable --quiet app' <<'END'
 [Unit]
 After=consul.service

@@ -26,6 +26,7 @@ internal static class PlanJson
             ["accepted"] = List(plan.Accepted.Select(Describe)),
             ["not_checked"] = List(plan.Unchecked.Select(Describe)),
             ["changes"] = List(plan.Changes.Select(Describe)),
+            ["hosts"] = List(HostFiles.List(plan).Select(Describe)),
             ["before"] = List(plan.Before),
             ["stages"] = List(plan.Stages.Select(Describe)),
             ["order"] = List(PlanText.Order(plan)),
@@ -85,6 +86,14 @@ internal static class PlanJson
             ["title"] = change.Title,
             ["effect"] = change.Summary,
             ["details"] = List(change.Details.Select(d => new JsonObject { ["key"] = d.Key, ["value"] = d.Value })),
+        };
+
+    private static JsonObject Describe(HostFiles files) =>
+        new()
+        {
+            ["host"] = $"{files.Host.Datacenter}/{files.Host.Name}",
+            ["changed_files"] = List(files.Changed),
+            ["removed_files"] = List(files.Removed),
         };
 
     private static JsonObject Describe(UncheckedChange change) =>

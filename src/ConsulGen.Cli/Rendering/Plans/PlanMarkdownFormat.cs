@@ -80,6 +80,7 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
         output.Write($"\n<details{state}><summary>How to deploy it</summary>\n");
         WriteSection(null, sizes.Select(Bullet));
         WriteSection("**Order**", PlanText.Order(plan).Select((line, i) => $"{i + 1}. {Markdown.Sentence(line)}"));
+        WriteSection("**Removed files**", Fence("text", HostFiles.DescribeRemoved(plan)));
         WriteSection("**Apply**", Fence("sh", PlanTextFormat.ListCommands(plan)));
         WriteSection(null, rollback);
         output.Write("\n</details>\n");
@@ -101,8 +102,8 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
     private static string Bullet(string sentence) => "- " + Markdown.Sentence(sentence);
 
     /// <summary>
-    /// Puts the lines into a code block. No line can end the block early, because each starts with a sign, a program or
-    /// four spaces.
+    /// Puts the lines into a code block. No line can end the block early, because each starts with a sign, a word, a
+    /// path or four spaces.
     /// </summary>
     private static IEnumerable<string> Fence(string language, IEnumerable<string> lines) =>
         lines.Any() ? ["```" + language, .. lines.Select(line => SafeText.Sanitize(line)), "```"] : [];

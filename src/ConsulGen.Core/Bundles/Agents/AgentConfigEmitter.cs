@@ -6,7 +6,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
 
-/// <summary>The agent's main configuration, in HCL or JSON.</summary>
+/// <summary>The agent's configuration, in HCL or JSON. A key that HCL can't express gets a file of its own.</summary>
 internal sealed class AgentConfigEmitter : IAgentEmitter
 {
     public FileKind Kind => FileKind.Agent;
@@ -14,24 +14,30 @@ internal sealed class AgentConfigEmitter : IAgentEmitter
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         var config = SecretSplit.WithoutSecrets(agent.Config);
-        var path = AgentConfigFile.PathOf(agent);
-        var text = path.EndsWith(".json", StringComparison.Ordinal)
-            ? JsonWriter.Write(config)
-            : HclWriter.Write(config, GeneratedComment.Text);
-        yield return new HostFile(path, new Content(text), "0640", "root", agent.Install.Group)
+        var isJson = agent.Install.ConfigFormat == ConfigFormat.Json;
+        foreach (var entry in config.Entries.Where(entry => !isJson && NeedsJson(entry)))
         {
-            Effect = FileEffect.Reload,
-        };
+            config = config.Without(entry.Key);
+            var text = ConfigLayout.Write(MapValue.InOrder((entry.Key, entry.Value)), isJson: true);
+            yield return Create($"{agent.Install.ConfigDir}/consul-{Slug.Create(entry.Key)}.json", text);
+        }
+
+        yield return Create(AgentConfigFile.PathOf(agent), ConfigLayout.Write(config, isJson));
+
+        HostFile Create(string path, string text) =>
+            new(path, new Content(text), "0640", "root", agent.Install.Group) { Effect = FileEffect.Reload };
     }
+
+    /// <summary>Only some lists of watches need JSON. All get it, so that one more watch renames no file.</summary>
+    private static bool NeedsJson(Entry entry) =>
+        entry is { Key: "watches", Value: ListValue { Items.IsEmpty: false } } || HclLimits.Exceeds(entry, "");
 }
 
 /// <summary>The path and format of the agent's main configuration.</summary>
 internal static class AgentConfigFile
 {
-    public static string PathOf(Agent agent) => $"{agent.Install.ConfigDir}/consul.{(IsJson(agent) ? "json" : "hcl")}";
-
-    public static bool IsJson(Agent agent) =>
-        agent.Install.ConfigFormat == ConfigFormat.Json || HclLimits.Exceeds(agent.Config, "");
+    public static string PathOf(Agent agent) =>
+        $"{agent.Install.ConfigDir}/consul.{(agent.Install.ConfigFormat == ConfigFormat.Json ? "json" : "hcl")}";
 }
 
 /// <summary>
@@ -42,18 +48,13 @@ internal static class HclLimits
 {
     /// <summary>Whether the map has a value that needs JSON.</summary>
     /// <param name="prefix">The prefix of the map's keys in Consul's table: empty, or <c>service.</c>.</param>
-    public static bool Exceeds(MapValue map, string prefix)
-    {
-        foreach (var entry in map.Entries)
-        {
-            if (!HasListOfOne(entry.Value) || AgentKeys.Instance.Find(prefix, entry.Key) is not { } key)
-                continue;
-            if (HasFreeKeys(key) || Maps(entry.Value).Any(inner => Exceeds(inner, key.ChildPrefix ?? "")))
-                return true;
-        }
+    public static bool Exceeds(MapValue map, string prefix) => map.Entries.Any(entry => Exceeds(entry, prefix));
 
-        return false;
-    }
+    /// <inheritdoc cref="Exceeds(MapValue, string)"/>
+    public static bool Exceeds(Entry entry, string prefix) =>
+        HasListOfOne(entry.Value)
+        && AgentKeys.Instance.Find(prefix, entry.Key) is { } key
+        && (HasFreeKeys(key) || Maps(entry.Value).Any(inner => Exceeds(inner, key.ChildPrefix ?? "")));
 
     private static bool HasFreeKeys(AgentKey key) =>
         key.Type == "map<string,any>" || (key.ChildPrefix is not null && key.Children.IsEmpty);

@@ -7,15 +7,19 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Writes the units that keep a starting server from skipping entries. See <see cref="RaftReplay"/>.</summary>
 internal sealed class BindAddressEmitter : IAgentEmitter
 {
+    private const string Service = "Service";
+
     public FileKind Kind => FileKind.Unit;
 
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
-        if (!RaftReplay.IsProtected(agent, templates))
+        if (!RaftReplay.CanUseSocket(agent))
             return [];
         var model = new BindAddressModel(agent);
         var units = agent.Install.UnitDir;
         var name = model.Name;
+        var dropIn = IniFile.Parse(templates.Render("bind-address-drop-in.conf", Systemd.Argument, model));
+        dropIn.Append(Service, SetVariable(SystemdEmitter.Render(agent, templates), model.Variable));
         return
         [
             Render($"{units}/{name}.socket", "bind-address.socket") with
@@ -23,17 +27,52 @@ internal sealed class BindAddressEmitter : IAgentEmitter
                 ExtraUnit = new ExtraUnit($"{name}.socket", ExtraUnitKind.Dedicated),
             },
             Render($"{units}/{name}@.service", "bind-address.service"),
-            Render($"{units}/{agent.Install.Unit}.service.d/consulgen-bind-address.conf", "bind-address-drop-in.conf"),
+            new($"{units}/{agent.Install.Unit}.service.d/consulgen-bind-address.conf", $"{dropIn}")
+            {
+                Effect = FileEffect.Restart,
+            },
         ];
 
         HostFile Render(string path, string template) => new(path, templates.Render(template, Systemd.Argument, model));
     }
+
+    /// <summary>The lines of the drop-in that give the variable to the agent, and to no other command.</summary>
+    private static List<IniLine> SetVariable(IniFile unit, string assignment)
+    {
+        var command = unit.Find(Service, "ExecStart").LastOrDefault()?.Setting!.Value.Value ?? "";
+        var program = command.TrimStart('-', '+', '!');
+        // With the prefix @ or :, systemd would read the words of a wrapper in another way.
+        if (!unit.Directives.Any(ConflictsWithVariable) || program is "" or ['@' or ':', ..])
+            return [IniLine.CreateDirective(Service, "Environment", assignment)];
+        // The env of uutils 0.0.30 would stay the main process, so a reload would kill it and the agent.
+        var wrapper = $"{command[..^program.Length]}/bin/sh -c 'export \"$$0\" && exec \"$$@\"'";
+        return
+        [
+            IniLine.CreateComment(Service, "Only the agent gets this variable. Other commands need the real API."),
+            IniLine.CreateDirective(Service, "ExecStart", ""),
+            IniLine.CreateDirective(Service, "ExecStart", $"{wrapper} {assignment} {program}"),
+        ];
+    }
+
+    /// <summary>Whether the line can replace a value from <c>Environment</c>, or runs a command of the team.</summary>
+    private static bool ConflictsWithVariable(IniLine line) =>
+        line.Setting switch
+        {
+            (_, "") or ("ExecStart" or "ExecPaths" or "ExecSearchPath", _) => false,
+            ("EnvironmentFile" or "UnsetEnvironment", _) => true,
+            (['E', 'x', 'e', 'c', ..], var command) =>
+                command.Split(' ')[0].Split('/')[^1] is not ("curl" or "kill" or "test"),
+            _ => false,
+        };
 }
 
 internal sealed class BindAddressModel(Agent agent) : ITemplateModel
 {
     /// <summary>The name of the socket unit, without its suffix.</summary>
     public string Name => agent.Install.Unit + RaftReplay.UnitSuffix;
+
+    /// <summary>The assignment that points the agent to the socket.</summary>
+    public string Variable => $"CONSUL_HTTP_ADDR=unix:///run/{Name}.sock";
 
     public string User => agent.Install.User;
 

@@ -21,10 +21,10 @@ internal sealed class ServiceEmitter : IAgentEmitter
         // A service with a secret gets no file here, because install.sh writes it to secrets.json.
         foreach (var service in agent.Services.Where(s => s.IsManaged && !s.Definition.HoldsSecret))
         {
-            var document = MapValue.InOrder(("service", service.Definition));
+            var document = MapValue.InOrder(("service", Shorten(service.Definition)));
             var json =
                 agent.Install.ConfigFormat == ConfigFormat.Json || HclLimits.Exceeds(service.Definition, "service.");
-            var text = json ? JsonWriter.Write(document) : HclWriter.Write(document, GeneratedComment.Text);
+            var text = ConfigLayout.Write(document, json);
             var name = Slug.Create(service.Id);
             // Some file systems ignore case, so add hyphens if two IDs differ only in case.
             while (!names.Add(name))
@@ -35,5 +35,15 @@ internal sealed class ServiceEmitter : IAgentEmitter
                 Effect = FileEffect.Reload,
             };
         }
+    }
+
+    /// <summary>Leaves out an ID that repeats the name, and the list around a single check.</summary>
+    private static MapValue Shorten(MapValue service)
+    {
+        if (service.Text("id") == service.Text("name"))
+            service = service.Without("id");
+        return service["check"] is null && service["checks"] is ListValue { Items: [MapValue check] }
+            ? service.Without("checks").With("check", check)
+            : service;
     }
 }

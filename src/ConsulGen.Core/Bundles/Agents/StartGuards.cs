@@ -4,82 +4,62 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>
-/// The lines with which an agent's unit or supervisor program works on a host that only has a copy of <c>rootfs</c>.
-/// They are added last, so that no template or override lets an agent start without its secrets. The boot script of a
-/// pool does this work itself.
+/// The lines that keep an agent from starting without its secrets or its backups. They are added last, so that no
+/// template or override removes them. Consul itself refuses to start without its certificates.
 /// </summary>
 public static class StartGuards
 {
     private const string Service = "Service";
-
-    /// <summary>The shell's <c>$0</c> in each of these commands, by which <see cref="IsGuard"/> knows them.</summary>
-    private const string Mark = "' consulgen";
-
-    private const string NeedsSecrets = "The agent doesn't start without its secrets.";
-
-    private const string TestFile = """test -s "$1" || { echo "$1 is missing, empty or unreadable." >&2; exit 1; }""";
+    private const string TestFile = "/usr/bin/test -s ";
+    private const string BackupTimer = "-backup.timer";
+    private const string NeedsSecrets = "Without this file, the agent would start without its gossip key and tokens.";
 
     /// <summary>
-    /// Whether the line of a systemd unit is one of these, or the template's <c>ExecStopPost</c>. A change of such a
-    /// line needs no restart.
+    /// Whether the line of a systemd unit is one of these, or belongs to the <see cref="ApiWait"/>. A change of such a
+    /// line needs no restart. <c>host/copy.sh</c> has the same list.
     /// </summary>
     public static bool IsGuard(IniLine line) =>
         line.Setting switch
         {
-            ("ExecStartPre" or "ExecStopPost", var command) => command.Contains(Mark, StringComparison.Ordinal),
-            ("Wants" or "After", var unit) => unit.EndsWith(DirectoriesEmitter.Suffix, StringComparison.Ordinal),
+            ("ExecStartPre", var command) => command.StartsWith(TestFile, StringComparison.Ordinal)
+                && command.Contains("/secrets.json", StringComparison.Ordinal),
+            ("ExecStartPost", var command) => command.StartsWith(ApiWait.Program, StringComparison.Ordinal),
+            ("TimeoutStartSec", "90s") => true,
+            ("Wants", var unit) => unit.EndsWith(BackupTimer, StringComparison.Ordinal),
             _ => false,
         };
 
     internal static void AddToUnit(IniFile unit, Agent agent)
     {
-        if (agent.Pool is not null || unit.Find(Service, "ExecStart") is not [var start, ..])
+        if (agent.ActiveBackup is not null && HttpApi.FromAgent(agent) is not null)
+            unit.Append("Unit", [IniLine.CreateDirective("Unit", "Wants", agent.Install.Unit + BackupTimer)]);
+        if (!NeedsTest(agent) || unit.Find(Service, "ExecStart") is not [var start, ..])
             return;
-        if (DirectoriesEmitter.IsRequired(agent))
-        {
-            var name = agent.Install.Unit + DirectoriesEmitter.Suffix;
-            foreach (var key in (string[])["Wants", "After"])
-                unit.Append("Unit", [IniLine.CreateDirective("Unit", key, name)]);
-        }
-
-        if (ListSecretFiles(agent) is [_, ..] files)
-        {
-            // Unlike an Assert, a failed command is repeated, so a file may arrive later in the boot.
-            var script = $"while test $# != 0; do {TestFile}; shift; done".Replace("$", "$$", StringComparison.Ordinal);
-            var words = string.Join(' ', files.Select(Systemd.Argument));
-            var test = IniLine.CreateDirective(Service, "ExecStartPre", $"/bin/sh -c '{script}{Mark} {words}");
-            IniLine[] lines = [IniLine.CreateComment(Service, NeedsSecrets), test];
-            // The inventory's own commands come first, because they can fetch the files.
-            if (unit.Find(Service, "ExecStartPre").Count > 0)
-                unit.Append(Service, lines);
-            else
-                unit.InsertBefore(start, lines);
-        }
+        // Unlike an Assert, a failed command is repeated, so the file may arrive later in the boot.
+        var test = TestFile + Systemd.Argument(AgentPaths.SecretsFile(agent));
+        IniLine[] lines =
+        [
+            IniLine.CreateComment(Service, NeedsSecrets),
+            IniLine.CreateDirective(Service, "ExecStartPre", test),
+        ];
+        // The inventory's own commands come first, because they can fetch the file.
+        if (unit.Find(Service, "ExecStartPre").Count > 0)
+            unit.Append(Service, lines);
+        else
+            unit.InsertBefore(start, lines);
     }
 
     internal static void AddToProgram(IniFile file, string section, Agent agent)
     {
-        var files = ListSecretFiles(agent);
-        if (agent.Pool is not null || files.Count == 0 || file.Find(section, "command") is not [.., var command])
+        if (!NeedsTest(agent) || file.Find(section, "command") is not [.., var command])
             return;
-        const string Script = $"while test \"$1\" != --; do {TestFile}; shift; done; shift; exec \"$@\"";
-        var words = string.Join(' ', files.Select(Supervisor.CommandWord));
-        var guarded = $"/bin/sh -c '{Script}{Mark} {words} -- {command.Setting!.Value.Value}";
+        // Unlike test, grep names a missing file in the log.
+        var path = Supervisor.CommandWord(AgentPaths.SecretsFile(agent));
+        var guarded = $"/bin/sh -c 'grep -q . \"$0\" && exec \"$@\"' {path} {command.Setting!.Value.Value}";
         var comment = IniLine.CreateComment(section, NeedsSecrets);
         file.Replace(section, "command", [comment, IniLine.CreateDirective(section, "command", guarded)]);
     }
 
-    /// <summary>The files with the agent's secret settings, certificates and keys.</summary>
-    private static List<string> ListSecretFiles(Agent agent)
-    {
-        var files = AgentFiles
-            .RequiredFiles(agent)
-            .Where(file => file.Key.EndsWith("_file", StringComparison.Ordinal) && !file.Path.Any(char.IsControl))
-            .Select(file => file.Path)
-            .Order(StringComparer.Ordinal)
-            .AsEnumerable();
-        if (SecretSplit.HasSecretsFile(agent))
-            files = files.Prepend(AgentPaths.SecretsFile(agent));
-        return [.. files.Distinct()];
-    }
+    /// <summary>The boot script of a pool starts the agent only when it has its secrets.</summary>
+    private static bool NeedsTest(Agent agent) => agent.Pool is null && SecretSplit.HasSecretsFile(agent);
 }

@@ -13,17 +13,19 @@ internal sealed class SystemdEmitter : IAgentEmitter, ICachedEmitter
 {
     public FileKind Kind => FileKind.Unit;
 
-    public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
+    public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates) =>
+        agent.Install.Systemd
+            ? [HostFile.CreateUnit($"{agent.Install.UnitDir}/{agent.Install.Unit}.service", Render(agent, templates))]
+            : [];
+
+    public static IniFile Render(Agent agent, TemplateSet templates)
     {
-        if (!agent.Install.Systemd)
-            return [];
         var unit = IniFile.Parse(templates.Render("consul.service", Systemd.Argument, new SystemdModel(agent)));
         Systemd.Override(unit, agent.Systemd);
         var assignments = agent.Variables.Select(variable => Systemd.Assignment(variable.Name, variable.Text));
         Systemd.Override(unit, MapValue.Nest(["Service", "Environment"], ListValue.From(assignments)));
         StartGuards.AddToUnit(unit, agent);
-        var path = $"{agent.Install.UnitDir}/{agent.Install.Unit}.service";
-        return [HostFile.CreateUnit(path, unit)];
+        return unit;
     }
 }
 
@@ -66,29 +68,11 @@ internal sealed class SystemdModel(Agent agent) : ITemplateModel
 
     public string ConfigFile => AgentConfigFile.PathOf(agent);
 
-    /// <summary>
-    /// The name of the socket unit that keeps a starting server from skipping entries of its Raft log. Null if the
-    /// agent has none, or if the inventory replaces <c>ExecStart</c>.
-    /// </summary>
-    public string? BindAddressUnit =>
-        RaftReplay.CanUseSocket(agent) && agent.Systemd.At("Service", "ExecStart") is null
-            ? agent.Install.Unit + RaftReplay.UnitSuffix
-            : null;
-
-    /// <summary>The assignment that points the agent to the socket of <c>bind_address_unit</c>.</summary>
-    public string BindAddressVariable => RaftReplay.GetVariable(agent);
-
     /// <summary>Whether the agent may start commands, for script checks, watches or <c>consul exec</c>.</summary>
     public bool RunsCommands => AgentScript.MayRunAny(agent);
 
     /// <inheritdoc cref="Bundles.ApiWait.CreateCommand"/>
     public string? ApiWait => Bundles.ApiWait.CreateCommand(agent);
-
-    /// <summary>
-    /// Whether a stop ends the agent with the exit code 1, as it does unless the agent leaves the cluster
-    /// (command/agent/agent.go). False for a pool, whose machines are replaced instead.
-    /// </summary>
-    public bool FailsWhenStopped => agent.Pool is null && !StopBehavior.FromAgent(agent).Leaves;
 
     public string StopSeconds { get; } = ServiceTimes.Stop;
 

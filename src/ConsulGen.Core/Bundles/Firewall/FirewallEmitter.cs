@@ -33,6 +33,7 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
             unit.Name,
             protectedUnit,
             unit.Service ?? (tool == FirewallTool.Firewalld ? "firewalld" : "ufw"),
+            ExtraUnit.ForFirewall(host).Name,
             Describe(host).RulesFile,
             unit.Script,
             IsShared: protectedUnit == BalancerSoftware.Nginx.Unit,
@@ -90,6 +91,7 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
 /// <param name="Name">See <see cref="FirewallUnit.Name"/>.</param>
 /// <param name="Unit">The service that the firewall protects.</param>
 /// <param name="Service">The service that loads the rules at boot.</param>
+/// <param name="Loader">The unit that is active while the rules are loaded, with its suffix.</param>
 /// <param name="Script">See <see cref="FirewallUnit.Script"/>.</param>
 /// <param name="IsShared">Whether the service has other work too, so that a failed firewall must not stop it.</param>
 internal sealed record FirewallUnitModel(
@@ -97,6 +99,7 @@ internal sealed record FirewallUnitModel(
     string Name,
     string Unit,
     string Service,
+    string Loader,
     string RulesFile,
     string? Script,
     bool IsShared,

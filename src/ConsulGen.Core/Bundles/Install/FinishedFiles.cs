@@ -23,7 +23,7 @@ internal sealed class FinishedFiles(Agent agent, Topology topology, Dictionary<s
     /// <param name="files">The host's files of the bundle, by their paths in its directory.</param>
     public IEnumerable<BundleFile> List(IReadOnlyDictionary<string, BundleFile> files)
     {
-        if (files.TryGetValue("secrets.json", out var template) && !NeedsSecretOfHost(agent, topology))
+        if (files.TryGetValue(SecretsTemplate.FileName, out var template) && !NeedsSecretOfHost(agent, topology))
         {
             // After a split at each @, every second part is the name of a secret.
             var parts = template.Text.Split('@').Select((part, i) => i % 2 == 0 ? part : EscapeJson(ReadSecret(part)));

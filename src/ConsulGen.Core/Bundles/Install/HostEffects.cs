@@ -7,7 +7,18 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>A file of a host that is added, changed or removed.</summary>
 /// <param name="Path">Absolute on the host, or a name in the host's directory of the bundle.</param>
 /// <param name="Effect">What the agent or the proxy needs to use it. For a pool, a restart means new machines.</param>
-public sealed record ChangedFile(string Path, FileKind Kind, FileEffect Effect);
+public sealed record ChangedFile(string Path, FileKind Kind, FileEffect Effect)
+{
+    public bool IsRemoved { get; init; }
+
+    /// <summary>Its path on this host's machine. Null for a file that only describes the host.</summary>
+    public string? FindPathOn(Host host)
+    {
+        if (Path == SecretsTemplate.FileName && host is Agent agent)
+            return agent.ResolveLinks(AgentPaths.SecretsFile(agent));
+        return Path.StartsWith('/') ? Path : null;
+    }
+}
 
 /// <summary>
 /// Compares two versions of a host as <c>install.sh</c> does: by the restart hash and the effect of each file, which
@@ -22,7 +33,7 @@ public static class HostEffects
     public static Dictionary<string, HostFile> ListFiles(Host host, Topology topology)
     {
         var files = host.IsManaged
-            ? BundleBuilder.RenderDirectory(host, topology, withHashes: true)
+            ? BundleBuilder.RenderDirectory(host, topology, isForReview: false)
             : BundleBuilder.PlacedFiles(BundleBuilder.InlinePlaintextSecrets(host, topology), topology);
         return files.ToDictionary(file => file.Path);
     }
@@ -44,7 +55,7 @@ public static class HostEffects
             var isInImage = next.Pool is not null && kind != FileKind.PoolPorts;
             if (isInImage || (kind == FileKind.Agent && ChangesRestartHash(old, before, next, after)))
                 effect = FileEffect.Restart;
-            changed.Add(new ChangedFile(path, kind, effect));
+            changed.Add(new ChangedFile(path, kind, effect) { IsRemoved = newFile is null });
         }
 
         return changed.ToImmutable();
@@ -59,9 +70,15 @@ public static class HostEffects
         Directives Read(Agent target)
         {
             var units = new SystemdEmitter().Emit(target, topology.TemplatesFor(target));
-            return new(ListValue.From(units.SelectMany(unit => unit.Directives!.Split('\n'))));
+            var lines = units.SelectMany(unit => unit.Directives!.Split('\n'));
+            if (RaftReplay.CanUseSocket(target))
+                lines = lines.Append($"Environment={new BindAddressModel(target).Variable}");
+            return new(ListValue.From(lines));
         }
     }
+
+    /// <summary>Whether only <c>install.sh</c> reads this file of a host, so that a bundle can lack it.</summary>
+    public static bool IsForInstaller(string name) => name is InstallConf.FileName or SecretsTemplate.FileName;
 
     /// <summary>The effect of another text in one file of a host. An empty text stands for a missing file.</summary>
     /// <param name="path">The path on the host, or a name in the host's directory of the bundle.</param>
@@ -91,7 +108,7 @@ public static class HostEffects
     private static bool IsConfiguration(Agent agent, string path)
     {
         var isInDirectory = path == $"{agent.Install.ConfigDir}/{Path.GetFileName(path)}";
-        return path == "secrets.json" || (isInDirectory && Path.GetExtension(path) is ".hcl" or ".json");
+        return path == SecretsTemplate.FileName || (isInDirectory && Path.GetExtension(path) is ".hcl" or ".json");
     }
 
     private sealed record Directives(ListValue Lines);

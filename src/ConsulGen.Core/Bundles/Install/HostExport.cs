@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -79,7 +80,9 @@ public sealed class HostExport(Topology topology, BundleFile installScript)
         {
             var path = file.Path[(host.BundlePath.Length + 1)..];
             // With this line, install.sh also notices a copy that lacks export.conf.
-            yield return path == "install.conf" ? new(path, "is_export=yes\n" + file.Text) : file with { Path = path };
+            yield return path == InstallConf.FileName
+                ? new(path, "is_export=yes\n" + file.Text)
+                : file with { Path = path };
         }
 
         yield return installScript;
@@ -127,6 +130,8 @@ public sealed class HostExport(Topology topology, BundleFile installScript)
         text.Line($"node_name={agent.NodeName}");
         text.Line($"lock={AclPolicies.RestartLockOf(agent)}");
         text.Line($"other_lock={AclPolicies.OtherRestartLockOf(agent)}");
+        if (topology.Deploy.HasExternalHosts && agent.Version.Has(Feature.RestartLock))
+            text.Line("has_lock=yes");
         text.Line($"voters={Voters.QuorumOf(datacenter).Voters}");
         if (Voters.AlwaysVotes(agent))
             text.Line("votes=yes");

@@ -13,18 +13,18 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal static class InstallConf
 {
+    public const string FileName = "install.conf";
+
     private static readonly SearchValues<char> Controls = SearchValues.Create([
         .. Enumerable.Range(0, 0xa0).Select(c => (char)c).Where(char.IsControl),
     ]);
 
-    public static StringBuilder Create(
-        Agent agent,
-        Topology topology,
-        SecretsTemplate secretsTemplate,
-        List<HostFile> files,
-        bool withHashes
-    )
+    public static string Create(Host host, Topology topology, List<HostFile> files) =>
+        (host is Agent agent ? Create(agent, topology, files) : Create((LoadBalancer)host, topology, files)).ToString();
+
+    private static StringBuilder Create(Agent agent, Topology topology, List<HostFile> files)
     {
+        var secretsTemplate = SecretsTemplate.For(agent, topology);
         var install = agent.Install;
         var copies = topology.RequiredSecrets.For(agent);
         var common = topology.Alike.Share(agent, a => new CommonLines(a));
@@ -37,10 +37,10 @@ internal static class InstallConf
         Set(text, "key", api?.Client?.Key);
         // An agent opens its API last, so that port shows that it has started. Without one, use the gossip port.
         Set(text, "listens", api?.Port ?? $"{agent.Ports.SerfLan.Number}");
-        Set(text, "restart_hash", withHashes ? RestartHash.Compute(agent, topology) : null);
+        Set(text, "restart_hash", RestartHash.Compute(agent, topology));
         var unit = files.Find(f => f.Directives is not null);
         Set(text, "unit_file", unit?.Path);
-        Set(text, "unit_hash", withHashes ? unit?.UnitHash : null);
+        Set(text, "unit_hash", unit?.UnitHash);
         Set(text, "backup", files.Exists(f => f.Path == install.BackupScript) ? install.BackupScript : null);
         Set(text, "backup_dir", agent.ActiveBackup?.Dir);
         Set(text, "backup_metric", agent.ActiveBackup is { } b ? $"{b.TextfileDir}/{install.Unit}-backup.prom" : null);
@@ -93,14 +93,6 @@ internal static class InstallConf
     public static string GetInitialTokenKey(Agent agent) =>
         KeySpellings.For("acl.tokens.initial_management", agent.Version)?.Path.Split('.')[^1] ?? "master";
 
-    /// <summary>The host's systemd units. The main one is the last, so that its firewall starts earlier.</summary>
-    public static List<string> ListUnits(Host host, List<HostFile> files)
-    {
-        var main = host is LoadBalancer balancer ? balancer.Kind.Unit : host.Unit;
-        var others = files.Select(file => file.ExtraUnit?.Name).OfType<string>();
-        return [.. (host is Agent { Install.Systemd: false } ? others : others.Append(main + ".service")).Distinct()];
-    }
-
     private static string DescribeProxy(App app, Agent agent, Topology topology)
     {
         var envoy = new EnvoyModel(agent, app);
@@ -131,7 +123,7 @@ internal static class InstallConf
         return text;
     }
 
-    public static StringBuilder Create(LoadBalancer balancer, Topology topology, List<HostFile> files)
+    private static StringBuilder Create(LoadBalancer balancer, Topology topology, List<HostFile> files)
     {
         var copies = topology.RequiredSecrets.For(balancer);
         var text = AppendHead(balancer, topology, "load_balancer", balancer.Software, balancer.Unit);
@@ -177,8 +169,6 @@ internal static class InstallConf
 
         foreach (var (name, kind) in files.Select(f => f.ExtraUnit).OfType<ExtraUnit>().Distinct())
             Set(text, "extra_unit", $"{name} {kind.ToString().ToLowerInvariant()}");
-        if (host.Pool is null && ListUnits(host, files) is [_, ..] units)
-            Set(text, "units", string.Join(' ', units));
         foreach (var (name, value) in HostRequirements.List(host, files).Concat(ProxyConf.List(host, topology, files)))
             Set(text, name, value);
         if (host.Firewall is not { Tool: var tool })
@@ -217,6 +207,7 @@ internal static class InstallConf
             Set(Installation, "log_file", agent.Config.Text("log_file") is { Length: > 0 } log ? log : null);
             Set(Installation, "user", install.User);
             Set(Installation, "group", install.Group);
+            Set(Installation, "reloadable", string.Join(' ', RestartHash.ListReloadableKeys(agent)));
             Set(Encryption, "gossip_secret", (agent.Config["encrypt"] as SecretValue)?.Name);
             Set(Encryption, "gossip_key", agent.Config.Text("encrypt") is { Length: > 0 } key ? key : null);
             Set(Encryption, "ca_file", TlsFiles.UsedBy(agent).Cas.Select(agent.ResolveLinks).FirstOrDefault());

@@ -21,9 +21,14 @@ internal static class ProxyConf
         [
             .. hosts.OfType<LoadBalancer>().SelectMany(balancer => ListForBalancer(balancer, topology)),
             .. hosts.SelectMany(other => ListForSite(other, files)),
-            .. files.Where(file => file.Kind == FileKind.Site).Select(file => ("nginx_file", file.Path)),
+            .. files.Where(IsIncludedByNginx).Select(file => ("nginx_file", file.Path)),
         ];
         return lines.Distinct().OrderBy(line => line.Name, StringComparer.Ordinal);
+
+        bool IsIncludedByNginx(HostFile file) =>
+            file.Kind == FileKind.Site
+            || (file.Kind == FileKind.Proxy && file.Path is NginxEmitter.StreamFile)
+            || (file.Kind == FileKind.Proxy && file.Path == NginxEmitter.IncludeFile(host));
     }
 
     private static IEnumerable<(string Name, string? Value)> ListForBalancer(LoadBalancer balancer, Topology topology)
@@ -34,12 +39,6 @@ internal static class ProxyConf
             // The boolean is that of fedora-selinux/selinux-policy.
             yield return ("selinux_boolean", "keepalived_connect_any");
             yield return ("vip", $"{KeepalivedEmitter.RouterId(vip, topology)} {vip}");
-        }
-
-        if (balancer.Kind == BalancerSoftware.Nginx)
-        {
-            yield return ("nginx_file", NginxEmitter.IncludeFile(balancer));
-            yield return ("nginx_file", NginxEmitter.StreamFile);
         }
 
         foreach (var listener in balancer.Listeners)

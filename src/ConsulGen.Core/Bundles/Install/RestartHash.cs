@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -8,7 +9,7 @@ namespace ConsulGen.Core.Bundles;
 /// A hash of an agent's <see cref="RestartSettings"/>. If it changes, <c>install.sh</c> restarts the agent, and the
 /// plan says so.
 /// </summary>
-internal static class RestartHash
+internal static partial class RestartHash
 {
     /// <summary>In lower-case hex.</summary>
     public static string Compute(Agent agent, Topology topology)
@@ -19,6 +20,29 @@ internal static class RestartHash
         var common = canShare ? topology.Alike.Share(agent, HashCommonPart) : HashCommonPart(agent);
         return new Content(common.Hash + Describe(agent, own)).Hash;
     }
+
+    /// <summary>
+    /// The keys whose change never needs a restart, with all keys below them. <c>install.sh</c> uses them for a copied
+    /// host, which has no hash. The keys for TLS and replication are missing, because they can turn those on or off.
+    /// </summary>
+    public static IEnumerable<string> ListReloadableKeys(Agent agent) => ListReloadableKeys(agent, "");
+
+    private static IEnumerable<string> ListReloadableKeys(Agent agent, string prefix)
+    {
+        foreach (var key in AgentKeys.Instance.GetChildren(prefix))
+        {
+            if (!key.IsKnownTo(agent.Version) || !key.AppliesToRole(agent.IsServer) || SwitchKey().IsMatch(key.Path))
+                continue;
+            if (RestartSettings.NeedsNoRestart(agent, key.Path))
+                yield return key.Path;
+            else if (key.ChildPrefix == key.Path + ".")
+                foreach (var path in ListReloadableKeys(agent, key.ChildPrefix))
+                    yield return path;
+        }
+    }
+
+    [GeneratedRegex("^(tls$|verify_|(ca|cert|key)_(file|path)$)|replication")]
+    private static partial Regex SwitchKey();
 
     /// <summary>
     /// Hashes the settings that <see cref="AlikeAgents"/> share. Turning TLS, gossip encryption or token replication on

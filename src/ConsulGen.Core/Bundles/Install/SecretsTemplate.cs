@@ -10,6 +10,8 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class SecretsTemplate
 {
+    public const string FileName = "secrets.json";
+
     private SecretsTemplate(Agent agent)
     {
         var secrets = SecretSplit.SecretsOf(agent);

@@ -46,11 +46,14 @@ internal sealed class NginxEmitter : ILoadBalancerEmitter
             Override(streams, listener.Name + "_udp", listener, isUdp: true);
         }
 
-        List<HostFile> files =
-        [
-            new(StreamFile, $"{streams}") { Effect = FileEffect.Reload },
-            new(IncludeFile(balancers[0]), Render("nginx-include.conf")) { Effect = FileEffect.Reload },
-        ];
+        List<HostFile> files = [];
+        // A site alone needs no stream block. nginx would refuse it without its module, or beside the team's own.
+        if (listeners.Count > 0)
+        {
+            files.Add(new(StreamFile, $"{streams}") { Effect = FileEffect.Reload });
+            files.Add(new(IncludeFile(balancers[0]), Render("nginx-include.conf")) { Effect = FileEffect.Reload });
+        }
+
         if (balancers[0].Keeps(OptionalFiles.NginxDropIn))
             files.Add(new(DropInFile, Render("nginx-drop-in.conf")));
         if (balancers[0].Keeps(OptionalFiles.NginxSysctl))

@@ -60,7 +60,7 @@ public sealed class PoolImage
         return
         [
             new("cloud-init.yml", userData) { Kind = FileKind.Pool },
-            new("install.conf", InstallConf.CreateForPool(_agent, _topology, _files).ToString()),
+            new(InstallConf.FileName, InstallConf.CreateForPool(_agent, _topology, _files).ToString()),
             new("pool.json", JsonWriter.Write(DescribeForTerraform(userData))) { Kind = FileKind.PoolPorts },
             .. _files,
         ];

@@ -62,15 +62,12 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
         var unit = agent.Install.Unit;
         var user = agent.Install.User;
         yield return (unit, $"The Consul agent. It runs as the user `{user}`, which is created if it is missing.");
-        if (RaftReplay.IsProtected(agent, topology.Templates))
+        if (RaftReplay.CanUseSocket(agent))
             yield return (
                 unit + RaftReplay.UnitSuffix,
-                "Works around a bug in this version of Consul. A starting server asks its own API for its address "
-                    + "before that API is up, and can then lose configuration entries. This Unix socket answers "
-                    + $"instead. It opens no port, and only `{user}` and root can use it."
+                "A Unix socket that works around a bug of Consul, with which a starting server can lose configuration "
+                    + $"entries. Only `{user}` and root can use it."
             );
-        if (DirectoriesEmitter.IsRequired(agent))
-            yield return ($"{unit}-directories", "Runs as root before the agent. It creates its missing directories.");
         if (agent.Pool is not null)
             yield return ($"{unit}-boot", "Runs as root at boot. It fetches the secrets, and starts the agent.");
         if (agent.HasRejoinUnit)
@@ -103,7 +100,8 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
     {
         if (balancer.Kind == BalancerSoftware.Nginx)
         {
-            yield return (balancer.Kind.Unit, NginxStreams);
+            if (!balancer.Listeners.IsEmpty)
+                yield return (balancer.Kind.Unit, NginxStreams);
             if (balancer.Keeps(OptionalFiles.NginxSysctl))
                 yield return (NginxEmitter.SysctlFile, NginxKeepalive);
         }

@@ -13,9 +13,18 @@ internal static class HostSelection
     /// <param name="hosts">Hosts of the topology.</param>
     public static string Describe(IEnumerable<Host> hosts, Topology topology)
     {
-        var named = HostNames.Short(hosts.Where(host => host.Role != Role.Client).Select(host => host.Name).Distinct());
+        var hasDatacenters = topology.Datacenters.Length > 1;
+        var others = hosts.Where(host => host.Role != Role.Client).ToList();
+        // Datacenters can have hosts with the same names.
+        var named = others
+            .GroupBy(host => host.Datacenter)
+            .Select(of => HostNames.Short(of.Select(host => host.Name)) + (hasDatacenters ? $" of {of.Key}" : ""));
+        if (hasDatacenters && others.Count == topology.Agents.Count(a => a.IsServer) && others.TrueForAll(IsServer))
+            named = others.Count > 0 ? ["all servers"] : [];
         var groups = DescribeClients([.. hosts.Where(host => host.Role == Role.Client).Cast<Agent>()], topology);
-        return string.Join(", ", named.Length > 0 ? groups.Prepend(named) : groups);
+        return string.Join(", ", named.Concat(groups));
+
+        static bool IsServer(Host host) => host.Role == Role.Server;
     }
 
     private static List<string> DescribeClients(List<Agent> clients, Topology topology)

@@ -17,11 +17,15 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
         if (topology.Templates.IsLeftOut("README.md"))
             yield break;
         var model = new ReadmeModel(topology);
-        yield return new("README.md", topology.Templates.Render("README.md", Escapes.Markdown, model));
+        yield return new("README.md", Render("README.md"));
+        if (model.HasPrometheus)
+            yield return new("prometheus/README.md", Render("prometheus.md"));
+
+        string Render(string name) => topology.Templates.Render(name, Escapes.Markdown, model);
     }
 }
 
-/// <summary>The variables of <c>README.md.liquid</c>.</summary>
+/// <summary>The variables of <c>README.md.liquid</c> and <c>prometheus.md.liquid</c>.</summary>
 internal sealed class ReadmeModel(Topology topology) : ITemplateModel
 {
     private readonly Topology _managed = topology.Managed;
@@ -128,12 +132,9 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
     /// <summary>Null if a copy of <c>rootfs</c> can't deploy the hosts.</summary>
     public CopySteps? Copy { get; } = CopySteps.IsPossible(topology) ? new(topology) : null;
 
-    /// <summary>Where <c>install.sh</c> looks for Consul.</summary>
+    /// <summary>Where the units expect Consul.</summary>
     public IEnumerable<string> Binaries =>
-        _managed
-            .DistinctConfigs.Where(a => a.IsDeployed)
-            .Select(a => a.Install.Binary + (a.Install.Method == InstallMethod.External ? "" : $"-{a.Version}"))
-            .Distinct();
+        _managed.DistinctConfigs.Where(a => a.IsDeployed).Select(a => a.Install.Binary).Distinct();
 
     public bool HasAcls => _secrets.Clusters.Any(c => c.ManagementToken is not null);
 
@@ -147,10 +148,8 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
         {
             (string Path, bool Exists)[] parts =
             [
-                ("secrets.json", _managed.DistinctAgents.Any(a => a.IsDeployed && !SecretSplit.SecretsOf(a).IsEmpty)),
+                ("secrets.json", _managed.DistinctAgents.Any(a => a.IsDeployed && SecretSplit.HasSecretService(a))),
                 ("cluster", ClusterEmitter.HasFiles(topology)),
-                ("install.sh", _managed.Hosts.Any() && (topology.Deploy.Vendor || topology.Pools.Any())),
-                ("deploy/site.yml", topology.Deploy.Vendor && IsDeployable),
                 ("prometheus/rules", topology.Monitoring is { Alerts: true }),
                 ("grafana", topology.Monitoring is { Dashboard: true }),
             ];
@@ -239,7 +238,7 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
     private static IEnumerable<string> ListPackages(Host host)
     {
         if (host is LoadBalancer balancer)
-            yield return balancer.Kind.Packages;
+            yield return balancer.Listeners.IsEmpty ? balancer.Software : balancer.Kind.Packages;
         if (host is Agent { Site: not null })
             yield return "nginx";
         if (host.Site is { HasTls: true })
@@ -248,6 +247,8 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
             yield return "keepalived";
         if (host is Agent { IsServer: true } or { Pool: not null })
             yield return "Python 3";
+        if (host is Agent waiting && ApiWait.IsRequired(waiting))
+            yield return "curl";
         if (host is Agent { Install.Supervisor: true })
             yield return "supervisor";
         if (host.Firewall is { } firewall)

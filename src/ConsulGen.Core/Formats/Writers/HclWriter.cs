@@ -3,18 +3,28 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Core.Formats;
 
 /// <summary>
-/// Writes HCL 1 that Consul 1.1 and later read exactly like JSON. It uses only attributes (<c>ports = { … }</c>),
+/// Writes HCL 1 that Consul 1.1 and later read exactly like JSON. A map is a block. A list of maps stays a list,
 /// because repeated blocks crash old agents. <c>HclLimits</c> finds values that need JSON.
 /// </summary>
 internal static class HclWriter
 {
     private const int Indent = 2;
 
-    public static string Write(MapValue root, string? comment = null)
+    /// <param name="groupOf">An empty line parts the top-level keys for which this differs.</param>
+    public static string Write(MapValue root, string? comment = null, Func<string, int>? groupOf = null)
     {
         var text = new StringBuilder(capacity: 768);
         Comments.WriteHeader(text, comment);
-        Attributes(text, root, 0);
+        Entry? previous = null;
+        foreach (var entry in root.Entries)
+        {
+            var isNewGroup = previous is not null && groupOf?.Invoke(previous.Key) != groupOf?.Invoke(entry.Key);
+            if (isNewGroup || (previous is not null && (IsBlock(previous.Value) || IsBlock(entry.Value))))
+                text.Line();
+            Setting(text, entry, 0);
+            previous = entry;
+        }
+
         return text.ToString();
     }
 
@@ -24,14 +34,14 @@ internal static class HclWriter
     /// </summary>
     public static string Quote(string value) => Literal.Quote(value, Escape);
 
-    private static void Attributes(StringBuilder text, MapValue map, int indent)
+    private static bool IsBlock(Value value) => value is MapValue { IsEmpty: false };
+
+    private static void Setting(StringBuilder text, Entry entry, int indent)
     {
-        foreach (var entry in map.Entries)
-        {
-            text.Append(' ', indent).Append(IsIdentifier(entry.Key) ? entry.Key : Quote(entry.Key)).Append(" = ");
-            Any(text, entry.Value, indent);
-            text.Line();
-        }
+        text.Append(' ', indent).Append(IsIdentifier(entry.Key) ? entry.Key : Quote(entry.Key));
+        text.Append(IsBlock(entry.Value) ? " " : " = ");
+        Any(text, entry.Value, indent);
+        text.Line();
     }
 
     private static void Map(StringBuilder text, MapValue map, int indent)
@@ -43,7 +53,13 @@ internal static class HclWriter
         }
 
         text.Line("{");
-        Attributes(text, map, indent + Indent);
+        foreach (var (index, entry) in map.Entries.Index())
+        {
+            if (index > 0 && (IsBlock(entry.Value) || IsBlock(map.Entries[index - 1].Value)))
+                text.Line();
+            Setting(text, entry, indent + Indent);
+        }
+
         text.Append(' ', indent).Append('}');
     }
 

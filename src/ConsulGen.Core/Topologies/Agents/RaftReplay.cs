@@ -1,6 +1,5 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
 
@@ -28,32 +27,7 @@ public static class RaftReplay
         && agent.Keeps(OptionalFiles.BindAddress)
         && !AgentScript.RunsAny(agent);
 
-    /// <summary>Whether the server gets that socket unit.</summary>
-    public static bool IsProtected(Agent agent, TemplateSet templates) =>
-        CanUseSocket(agent) && FindCommandWithoutSocket(agent, templates) is null;
-
-    public static bool CanSkipEntries(Agent agent, TemplateSet templates) =>
-        IsAffected(agent) && !IsProtected(agent, templates);
-
-    /// <summary>The assignment with which a start command points the agent to the socket.</summary>
-    public static string GetVariable(Agent agent) =>
-        $"CONSUL_HTTP_ADDR=unix:///run/{agent.Install.Unit}{UnitSuffix}.sock";
-
-    /// <summary>
-    /// The position of the team's own <c>ExecStart</c> or unit template, if that doesn't set
-    /// <see cref="GetVariable"/>. ConsulGen never rewrites such a command.
-    /// </summary>
-    public static SourceSpan? FindCommandWithoutSocket(Agent agent, TemplateSet templates)
-    {
-        if (agent.Systemd.At("Service", "ExecStart") is { } command)
-            return command.Texts().Any(SetsVariable) ? null : command.Span;
-        if (templates.FindReplacement("consul.service") is not { } template)
-            return null;
-        var usesModel = template.Text.Contains("bind_address_variable", StringComparison.Ordinal);
-        return usesModel || SetsVariable(template.Text) ? null : new SourceSpan(template, 1, 1, 1);
-
-        bool SetsVariable(string text) => text.Contains(GetVariable(agent), StringComparison.Ordinal);
-    }
+    public static bool CanSkipEntries(Agent agent) => IsAffected(agent) && !CanUseSocket(agent);
 
     /// <summary>Whether the agent binds to an IPv6 address, or to <c>::</c>.</summary>
     public static bool BindsToIPv6(Agent agent)

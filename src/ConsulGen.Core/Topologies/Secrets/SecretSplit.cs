@@ -18,7 +18,7 @@ internal static class SecretSplit
         if (!HasSecretService(agent))
             return hidden;
         var before = hidden["services"] is ListValue list ? list.Items : [];
-        var secretServices = agent.Services.Select(s => s.Definition).Where(d => d.HoldsSecret);
+        var secretServices = agent.Services.Where(IsInSecretsFile).Select(s => s.Definition);
         return Merge.Maps(hidden, MapValue.Derived(("services", new ListValue([.. before, .. secretServices]))));
     }
 
@@ -30,7 +30,10 @@ internal static class SecretSplit
             || SecretValue.NamesIn(SecretsOf(agent)).Any(name => agent.Secrets[name].Source != SecretSource.Literal)
         );
 
-    public static bool HasSecretService(Agent agent) => agent.Services.Any(s => s.Definition.HoldsSecret);
+    public static bool HasSecretService(Agent agent) => agent.Services.Any(IsInSecretsFile);
+
+    private static bool IsInSecretsFile(Service service) =>
+        service is { IsManaged: true, Definition.HoldsSecret: true };
 
     /// <summary>Replaces secrets whose value is in the inventory, because these are in the bundle anyway.</summary>
     public static Value Reveal(Value value, ImmutableSortedDictionary<string, SecretDefinition> secrets) =>

@@ -1,21 +1,25 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <remarks>Other tools can write configuration entries too, so it doesn't wait for one in the inventory.</remarks>
+/// <summary>Reports the one kind of start command that the drop-in for <see cref="RaftReplay"/> can't wrap.</summary>
 internal sealed class CommandLacksWorkaround : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var server in topology.DistinctConfigs.Where(a => RaftReplay.CanUseSocket(a) && a.Mesh.IsOn))
-            // With configuration entries or sidecars, the rule server-can-lose-entries reports an error.
-            if (RaftReplay.FindCommandWithoutSocket(server, topology.Templates) is { } span)
-                if (!ConfigEntryIssues.AssignsVirtualIps(topology))
-                    report(
-                        span.SpanOr(server),
-                        $"Your own `ExecStart` lacks the workaround for a bug of Consul {server.Version}. Once the "
-                            + $"cluster has configuration entries or sidecars, a starting server can lose them.",
-                        ServerCanLoseEntries.SuggestCommand(server)
-                    );
+        foreach (var server in topology.DistinctConfigs.Where(RaftReplay.CanUseSocket))
+        {
+            var service = server.Systemd.Map("Service");
+            if (service["EnvironmentFile"] is not { HoldsNull: false } || service["ExecStart"] is not { } command)
+                continue;
+            if (command.Texts().Any(line => line.TrimStart('-', '+', '!') is ['@' or ':', ..]))
+                report(
+                    command.Span.SpanOr(server),
+                    $"With this prefix, your `EnvironmentFile` can replace the `CONSUL_HTTP_ADDR` that works around a "
+                        + $"bug of Consul {server.Version}. A starting server can then lose configuration entries.",
+                    "Remove the `@` or `:` from `ExecStart`."
+                );
+        }
     }
 }

@@ -25,19 +25,8 @@ internal sealed class ServerCanLoseEntries : LintRule
                         + $"commands that the server runs.",
                     $"Move script checks, watches and their settings to `clients`. {Accept}"
                 );
-            else if (RaftReplay.FindCommandWithoutSocket(server, topology.Templates) is { } span)
-                report(
-                    span.SpanOr(server),
-                    $"{server.Name} {Loss}. Your own `ExecStart` lacks the workaround for this bug of Consul "
-                        + $"{server.Version}.",
-                    $"{SuggestCommand(server)} {Accept}"
-                );
         }
     }
-
-    public static string SuggestCommand(Agent server) =>
-        $"Start the command with `/bin/sh -c 'export \"$$0\" && exec \"$$@\"' {RaftReplay.GetVariable(server)}`, or "
-        + $"use ConsulGen's command.";
 
     private static SourceSpan FindCommandSetting(Agent server)
     {

@@ -156,7 +156,7 @@ def describe_host(facts: Facts, host: Host) -> dict[str, Any]:
     report = facts.observed.reports[host.key]
     record = facts.state.find_record(host)
     details = list(report.problems)
-    if report.is_installed or report.is_takeover:
+    if report.is_installed or report.is_takeover or report.has_data:
         removal = "{} will be archived" if report.is_takeover else "{}"
         explained = {problem.partition(": ")[0] for problem in report.problems}  # A problem can be "PATH: CAUSE".
         changed = [path for path in report.changed_files if path not in explained]

@@ -106,11 +106,15 @@ def is_inventory_unknown(facts: Facts, datacenter: str) -> bool:
     has_agents = any((report.has_data or report.is_installed) and not report.has_bundle for report in reports.values())
     uncompared = [host for host in facts.list_reachable_servers(datacenter) if host not in reports]
     has_servers = any(facts.observed.inspections[host.key].has_data for host in uncompared)
-    # A policy or role that exists and isn't foreign was written by an earlier run.
+    return has_agents or has_servers or shows_earlier_run(facts, datacenter)
+
+
+def shows_earlier_run(facts: Facts, datacenter: str) -> bool:
+    """Whether Consul has something that only a run writes. Other tools can have installed the hosts."""
     status = facts.observed.datacenters.get(datacenter)
     changes = status.list_changes("policy", "role") if status else []
     has_objects = any(change.verb is not Verb.CREATE and not change.is_foreign for change in changes)
-    return has_agents or has_servers or has_objects or datacenter in facts.observed.lost_states
+    return has_objects or datacenter in facts.observed.lost_states
 
 
 def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:

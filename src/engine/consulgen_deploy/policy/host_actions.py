@@ -42,7 +42,8 @@ def find_repair(facts: Facts, host: Host) -> Action:
         return Action.RESTART
     # The agent has started before the tokens of its proxies existed, so it sends them no updates.
     settings = facts.bundle.settings_of(host)
-    if report.is_copy and report.running_version and settings.proxies and settings.agent_token:
+    is_first_run_on_copy = not report.is_installed and not report.is_takeover
+    if is_first_run_on_copy and report.running_version and settings.proxies and settings.agent_token:
         return Action.RESTART
     # The files are right, but the agent runs with other security settings, from a file that somebody has since removed.
     has_right_files = report.action is Action.NONE and not report.unrepairable

@@ -45,10 +45,11 @@ sleep 2
 closed stopped
 systemctl stop consul
 echo 'no rule' >>/etc/nftables.d/consul.nft
-systemctl start consul-firewall 2>/dev/null
-systemctl start consul 2>/dev/null
+systemctl start consul 2>/dev/null # This starts the firewall too.
 closed 'firewall failed'
 cp right /etc/nftables.d/consul.nft
-systemctl restart consul-firewall
 until systemctl is-active --quiet consul; do sleep 0.2; done
 closed repaired
+agent=$(systemctl show -p MainPID consul)
+systemctl restart consul-firewall
+[[ $(systemctl show -p MainPID consul) == "$agent" ]] || echo 'the firewall has restarted the agent'

@@ -80,7 +80,7 @@ datacenters:
             unix_sockets: { user: "3456" }
             pid_file: /run/odd pids/agent.pid
             enable_script_checks: true
-          systemd: { Service: { TimeoutSec: 41s } }
+          systemd: { Unit: { Before: shop.service }, Service: { TimeoutSec: 41s } }
           services: { exit-1: { name: exit, kind: terminating-gateway, port: 8447, tags: [far, metrics] } }
         # Its CAs are a directory, and only Consul can tell its addresses.
         hill-c2:

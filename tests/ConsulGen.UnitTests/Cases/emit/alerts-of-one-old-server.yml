@@ -1,5 +1,5 @@
 # One server before 1.12.3 has only autopilot's metric, and its leader can't change. No job needs Consul's catalog.
-# snapshot: */consul.rules.yml */consul.rules.test.yml#series: README.md#^##.(Members|Prometheus) */stream.d/consul.conf
+# snapshot: */consul.rules.yml */consul.rules.test.yml#series: README.md#^##.Members prometheus/README.md */stream.d/consul.conf
 consul: { version: 1.11.11 }
 agent: { client_addr: 0.0.0.0 }
 tls: true

@@ -14,6 +14,7 @@ datacenters:
   dc1:
     servers:
       backup: true
+      systemd: { Unit: { Before: shop.service } }
       agent: { ports: { http: -1 }, tls: { defaults: { ca_path: /etc/consul.d/cas } } }
       hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } }
     clients:

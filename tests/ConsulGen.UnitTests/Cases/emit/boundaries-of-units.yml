@@ -14,9 +14,9 @@ datacenters:
       consul: { sandbox: false }
       hosts:
         # Only ports below 1024 need a capability, and root has it. The wait for the API is half of a short timeout.
-        port-1023: { address: "fd00::2", agent: { ports: { dns: 1023 } }, systemd: { Service: { TimeoutStartSec: 15 seconds } } }
-        port-1024: { address: "fd00::3", agent: { ports: { dns: 1024 } }, systemd: { Service: { TimeoutSec: 58 } } }
-        root: { address: "fd00::4", consul: { user: root }, agent: { ports: { dns: 53 } }, systemd: { Service: { TimeoutStartSec: 0, TimeoutSec: 5min } } }
+        port-1023: { address: "fd00::2", agent: { ports: { dns: 1023 } }, systemd: { Unit: { Before: shop.service }, Service: { TimeoutStartSec: 15 seconds } } }
+        port-1024: { address: "fd00::3", agent: { ports: { dns: 1024 } }, systemd: { Unit: { Before: shop.service }, Service: { TimeoutSec: 58 } } }
+        root: { address: "fd00::4", consul: { user: root }, agent: { ports: { dns: 53 } }, systemd: { Unit: { Before: shop.service }, Service: { TimeoutStartSec: 0, TimeoutSec: 5min } } }
         # A socket for other users opens only the directory that contains it.
         socket-outside-run:
           address: "fd00::5"

@@ -2,6 +2,7 @@
 # snapshot config: */s1/*.hcl */c1/*.hcl */c2/*.json
 # snapshot units: */s1/*/consul.service */supervisor/*
 # snapshot install: */s1/install.conf */c?/install.conf
+# snapshot setup: */setup.sh
 # snapshot scrape: prometheus/consul.scrape.yml
 # snapshot readme: README.md
 consul: { version: 1.21.4 }

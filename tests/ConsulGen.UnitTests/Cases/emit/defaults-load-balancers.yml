@@ -1,6 +1,7 @@
 # Each load balancer program, with a shared address. Other snapshots show how their files differ from these.
 # snapshot nginx: */lb1/*/nginx/* */lb1/*-nginx.conf */lb1/*.nft */lb1/install.conf
 # snapshot haproxy: */haproxy.cfg */consul-haproxy.service */lb2/install.conf
+# snapshot setup: */lb?/setup.sh
 # snapshot keepalived: */lb1/*keepalived* */lb1/*-vip*
 consul: { version: 1.21.4 }
 agent: { client_addr: 0.0.0.0, limits: { http_max_conns_per_client: 1000 } }

@@ -5,7 +5,7 @@
 # snapshot acl: cluster/*
 # snapshot scrape: prometheus/consul.scrape.yml
 # snapshot alerts: prometheus/rules/consul.rules.yml prometheus/rules/*.test.yml#series:
-# snapshot readme: README.md
+# snapshot readme: README.md prometheus/README.md
 consul: { version: 1.21.4 }
 agent: { client_addr: 0.0.0.0 }
 gossip: true

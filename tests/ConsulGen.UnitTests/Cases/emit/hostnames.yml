@@ -13,7 +13,7 @@
 # snapshot prometheus: */consul.rules.test.yml#series:.*(probe-|example.org)
 # snapshot prometheus: !*scrape.yml#scrape_(interval|timeout):|params:|_label:."(job|consul_cluster)|__meta_consul_|s[23].left
 # snapshot prometheus: */consul.rules.yml#consul_peering
-# snapshot readme: README.md#^##.(Members|Connect|Prometheus) !README.md#^flowchart README.md#peering\[
+# snapshot readme: README.md#^##.(Members|Connect) prometheus/README.md !README.md#^flowchart README.md#peering\[
 os_family: redhat
 federation: peering
 consul:

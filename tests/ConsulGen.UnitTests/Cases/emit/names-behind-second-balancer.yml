@@ -21,5 +21,5 @@ datacenters:
       port_offset: 10000
       listeners: { servers: [http] }
       hosts: { lb2: { address: 10.0.0.9 } }
-systemd: { Service: { TimeoutStartSec: 20s, TimeoutSec: 50s } }
+systemd: { Unit: { Before: shop.service }, Service: { TimeoutStartSec: 20s, TimeoutSec: 50s } }
 lint: { ignore: { api-unencrypted: a test } }

@@ -2,6 +2,7 @@
 # The integration tests give these files to Consul, systemd, supervisor, nginx, haproxy and promtool.
 # snapshot agents: */east-s1/*/discovery.d/* */east-s2/*/consul.hcl */east-c?/*/discovery.d/* */west-s1/*/consul.hcl
 # snapshot agents: */east-?1/secrets.json */east-c2/secrets.json
+# snapshot setup: */east-?1/setup.sh
 # snapshot units: */east-?1/*/registry.service */programs.d/*
 # snapshot host-services: */east-s1/*backup* */east-s1/*bind-address* */east-c1/*rejoin* */east-c1/*-dns.service
 # snapshot firewall: */east-s1/*firewall* */east-s1/*nftables* !*/registry.nft

@@ -15,7 +15,7 @@
 # snapshot prometheus: prometheus/consul.scrape.yml !*.yml#^.{8}labels:
 # snapshot prometheus: !*.yml#scrape_(interval|timeout):|metrics_path:|params:|_label:."(job|consul_cluster)
 # snapshot prometheus: !*.yml#__meta_consul_(dc|node|service)|10.[78].0.[13][23]
-# snapshot readme: README.md#^##.(What|Deploy$|Pools|Connect|Prometheus) README.md#^##.Verify|^Put.Consul
+# snapshot readme: README.md#^##.(What|Deploy$|Pools|Connect|Verify) prometheus/README.md
 federation: none
 consul:
   version: 1.16.7

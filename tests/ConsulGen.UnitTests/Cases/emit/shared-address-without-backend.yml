@@ -1,5 +1,5 @@
-# keepalived has no port to check, and nginx leaves the listener out.
-# snapshot: */lb1/*/keepalived.conf */lb1/*/stream.d/*
+# keepalived has no port to check, and nginx gets no stream block.
+# snapshot: */lb1/*/keepalived.conf */lb1/setup.sh#^own
 consul: { version: 1.21.4 }
 datacenters:
   dc1:

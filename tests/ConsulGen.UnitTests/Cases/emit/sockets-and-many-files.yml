@@ -7,4 +7,5 @@ agent:
   limits: { http_max_conns_per_client: 70000 }
   tls: { https: { ca_file: /home/pki/ca.pem, cert_file: /home/pki/cert.pem, key_file: /home/pki/key.pem } }
 lint: { ignore: { single-server: small on purpose } }
+systemd: { Unit: { Before: shop.service } }
 datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }

@@ -118,4 +118,8 @@ public sealed partial class Feature
     /// <summary>The API refuses keys with a space at an end, a part <c>..</c>, or an escaped space.</summary>
     /// <remarks>validateKVKey in agent/kvs_endpoint.go of 1.22.7.</remarks>
     public static readonly Feature KeyNamesValidated = new("1.22.0");
+
+    /// <summary>The restart lock of <c>install.sh apply --restart-when-safe</c> supports this version.</summary>
+    /// <remarks>The lab has run it with 1.15.11 and later.</remarks>
+    public static readonly Feature RestartLock = new("1.15.0");
 }

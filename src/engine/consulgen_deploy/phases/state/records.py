@@ -15,7 +15,7 @@ from ...consul.raft import find_ip, find_peer
 from ...model.contract import Host, parse_version
 from ...model.state import HostRecord
 from ...objects.table import OBJECT_KINDS
-from ...policy.approvals import is_inventory_unknown, is_takeover, is_unused
+from ...policy.approvals import is_inventory_unknown, is_takeover, is_unused, shows_earlier_run
 from ...policy.facts import Facts
 from ...policy.install_options import list_addresses, list_admitted
 from ...policy.leaderless import has_lost_all_data
@@ -138,7 +138,7 @@ def record_datacenter(run: Run, datacenter: str, is_taken_over: bool) -> None:
 def record_loss_of_state(run: Run, datacenter: str) -> None:
     """Notes if the datacenter runs without its old state, so that the end of the run lists what may be left over."""
     state = run.state[datacenter]
-    if is_inventory_unknown(run.facts, datacenter) and not state.pruned:
+    if is_inventory_unknown(run.facts, datacenter) and shows_earlier_run(run.facts, datacenter) and not state.pruned:
         # `pruned` shows that a run has emptied the state.
         state.has_lost_records = True
 

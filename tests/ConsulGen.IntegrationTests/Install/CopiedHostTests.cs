@@ -1,0 +1,77 @@
+using System.Runtime.Versioning;
+
+namespace ConsulGen.Tests.Install;
+
+/// <summary><c>install.sh</c> on an image that a copy has set up. The lab has running agents.</summary>
+[SupportedOSPlatform("linux")]
+public sealed class CopiedHostTests : IDisposable
+{
+    private const string Service = "/etc/consul.d/service-web.hcl";
+    private const string OwnService = "/etc/consul.d/service-own.hcl";
+    private const string Header = $"# {GeneratedComment.Text}\n";
+
+    private readonly ImageHost _host = new();
+
+    public CopiedHostTests()
+    {
+        Run.Program("cp", ["-R", _host.HostDirectory + "/rootfs/.", _host.Root]);
+        _host.Write("/opt/consul/serf/local.snapshot", "");
+        _host.Write(OwnService, "service { name = \"own\" }\n");
+    }
+
+    public void Dispose() => _host.Dispose();
+
+    [ConditionalFact(Needs.LinuxHost)]
+    public void it_removes_the_copied_files_that_the_bundle_has_lost_and_no_others()
+    {
+        NoteCopiedFiles();
+        _host.Build(ImageHost.Inventory.Replace("web: {", "shop: {", StringComparison.Ordinal));
+
+        var ran = _host.Install("--porcelain");
+
+        Assert.Equal(["remove " + Service], ListLines(ran, "remove", "takeover", "drift", "old_files"));
+        Assert.True(File.Exists(_host.Root + OwnService));
+        Assert.Equal(0, _host.Call("check").ExitCode);
+    }
+
+    [ConditionalFact(Needs.LinuxHost)]
+    public void it_moves_the_data_to_a_new_data_dir()
+    {
+        NoteCopiedFiles();
+        _host.Build(ImageHost.Inventory.Replace("/opt/consul", "/srv/consul", StringComparison.Ordinal));
+
+        Assert.Equal(0, _host.Install().ExitCode);
+        Assert.True(File.Exists(_host.Root + "/srv/consul/serf/local.snapshot"));
+    }
+
+    [ConditionalFact(Needs.LinuxHost)]
+    public void a_copy_without_setup_loses_the_files_that_the_script_has_replaced()
+    {
+        string[] old =
+        [
+            "/etc/consul.d/service-old.hcl",
+            "/etc/systemd/system/consul-directories.service",
+            "/etc/sysusers.d/consulgen-consul.conf",
+            "/etc/tmpfiles.d/consulgen-consul.conf",
+        ];
+        foreach (var path in old)
+            _host.Write(path, Header);
+
+        var ran = _host.Install("--porcelain");
+
+        Assert.Equal(old.Select(path => "remove " + path), ListLines(ran, "remove", "takeover"));
+    }
+
+    private static IEnumerable<string> ListLines(ProgramResult ran, params string[] keys)
+    {
+        Assert.True(ran.ExitCode == 0, ran.Error);
+        return ran.Out.Split('\n').Where(line => keys.Contains(line.Split(' ')[0])).Order(StringComparer.Ordinal);
+    }
+
+    /// <summary>Does what the function <c>own</c> of <c>setup.sh</c> does.</summary>
+    private void NoteCopiedFiles()
+    {
+        var lines = Regex.Matches(File.ReadAllText(_host.HostDirectory + "/setup.sh"), @"(?m)^own \S+ \S+ (.*\n)");
+        _host.Write("/var/lib/consulgen/consul.copied", string.Concat(lines.Select(line => line.Groups[1].Value)));
+    }
+}

@@ -1,0 +1,71 @@
+# shellcheck shell=bash source=common.sh disable=SC2154 # readme.sh sets the variables.
+# A part of readme.sh: the usual changes of a cluster that a copy has started, with the playbook or with `apply`.
+
+mv inventory.yml base.yml
+name=$(basename output/*)
+servers=$(grep -lx role=server "$described"/hosts/*/*/install.conf | wc -l)
+datacenter=$(read_setting "$first" datacenter)
+
+write_inventory() { # LINE...
+    printf '%s\n' 'extends: base.yml' "name: $name" "$@" >inventory.yml
+    succeeds consulgen build inventory.yml
+}
+
+deploy_change() { # [OPTION OF the playbook...]
+    if [[ $CHANGE_WITH == apply || -d output/$name/cluster ]]; then
+        succeeds consulgen apply inventory.yml --yes --prune-all --accept unknown-inventory
+        never_says 'was lost'
+    fi
+    [[ $CHANGE_WITH == playbook ]] || return 0
+    succeeds consulgen export inventory.yml -o export
+    succeeds run_playbook "$@"
+}
+
+has_service() { on_host "$first" "dig +short @127.0.0.1 -p 8600 $1.service.consul" | grep -q .; } # NAME
+lacks_service() { ! has_service "$1"; }
+
+title 'a new service and another log level restart nothing'
+processes=$(list_agent_processes)
+write_inventory 'services: { added: { port: 81 } }' 'agent: { log_level: warn }'
+if [[ $CHANGE_WITH == playbook ]]; then
+    succeeds consulgen export inventory.yml -o export
+    succeeds run_playbook --check --diff
+    says 'would be reloaded'
+    on_host "$first" "! grep -rq added $config_dir"
+fi
+deploy_change
+eventually has_service added
+[[ $(list_agent_processes) == "$processes" ]]
+
+title 'a removed service, a setting that restarts, and a log file'
+settings='agent: { disable_coordinates: true, log_file: "/var/log/consul-${node_name}/consul.log" }'
+write_inventory "$settings"
+if [[ $CHANGE_WITH == playbook ]] && ((servers < 3)); then
+    succeeds consulgen export inventory.yml -o export
+    fails consulgen_force_restart=true run_playbook
+    [[ $(list_agent_processes) == "$processes" ]]
+    deploy_change -e consulgen_force_restart=true
+else
+    deploy_change
+fi
+eventually lacks_service added
+for host in "${agents[@]}"; do on_host "$host" "grep -rq . /var/log/consul-${host##*/}"; done
+
+title 'a new client'
+address=$(read_setting "$first" address) address=${address%.*}.250
+write_inventory "$settings" "datacenters: { $datacenter: { clients: { hosts: { added: { address: $address } } } } }"
+add_host added "$address"
+mkdir "$described/hosts/$datacenter/added"
+printf '%s\n' "address=$address" "$(grep -E '^(binary|version)=' "$first/install.conf")" \
+    >"$described/hosts/$datacenter/added/install.conf"
+agents+=("$described/hosts/$datacenter/added")
+install_consul "${agents[-1]}"
+deploy_change
+eventually is_complete
+
+if [[ $CHANGE_WITH == playbook ]]; then
+    title 'a second run changes nothing'
+    succeeds run_playbook
+    never_says 'changed=[1-9]'
+    on_host "$first" '! ls -d /tmp/ansible.* 2>/dev/null'
+fi
