@@ -56,9 +56,11 @@ add_copied_file() {
         /etc/nginx/* | /usr/share/nginx/*) other_unit='nginx.service shared' ;;
         /etc/dnsmasq.d/*) other_unit='dnsmasq.service shared' ;;
         /etc/unbound/*) other_unit='unbound.service shared' ;;
-        */@("$unit"-+([^/@])|consul-keepalived).@(service|socket|timer)) other_unit="$name dedicated" ;;
         "${config_dir:-/nonexistent}"/*) effect=reload ;;
     esac
+    if [[ $name == @("$unit"-+([^@])|consul-keepalived).@(service|socket|timer) ]]; then
+        other_unit="$name dedicated"
+    fi
     if [[ $other_unit == *shared ]]; then effect=${other_unit% *}; fi
     if [[ $effect == "$service.service" ]]; then effect=reload other_unit=''; fi
     installed[file]+=${installed[file]:+$'\n'}"$effect $path"

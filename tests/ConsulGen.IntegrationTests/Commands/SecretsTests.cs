@@ -270,7 +270,7 @@ public sealed class SecretsTests : SecretsFixture
             """;
         Succeed(Inventory, "--new-cluster");
         Assert.Equal(8, Read("values.json#vip_password").Length);
-        var bundle = Inputs.Build(Inventory);
+        var bundle = Inputs.Build(Inventory, vendor: true);
         var balancer = bundle.Text("hosts/dc1/lb2/install.conf");
         Says("source=values.json#vip_password rootfs/etc/vip\n", balancer);
         Says("secret_file=0600 root root consul-keepalived.service /etc/vip\n", balancer);
@@ -398,7 +398,7 @@ public sealed class SecretsTests : SecretsFixture
     {
         Says("needs no secrets", Succeed(Version + presets + Hosts).Error);
         Assert.False(Directory.Exists(Keys));
-        var conf = Inputs.Build(presets + Hosts).Text("hosts/dc1/web1/install.conf");
+        var conf = Inputs.Build(presets + Hosts, vendor: true).Text("hosts/dc1/web1/install.conf");
         Assert.DoesNotContain("source=", conf, StringComparison.Ordinal);
     }
 

@@ -31,7 +31,7 @@ answers_dns() { # Without a token for DNS, the agent denies that it knows the na
 
 run_playbook() { # [OPTION...]: with a team's own names for the machines, and a user with sudo
     local address
-    for address in $(grep -h ^address= "$described"/hosts/*/*/install.conf | cut -d = -f 2 | sort -u); do
+    sed -n 's/^address=//p' "$described"/hosts/*/*/install.conf | sort -u | while read -r address; do
         echo "machine-${address//[.:]/-}.example.org ansible_host=$address ansible_user=deploy"
     done >"$HOME/machines.ini"
     ansible-playbook -i "$HOME/machines.ini" export/install.yml "$@" </dev/null
