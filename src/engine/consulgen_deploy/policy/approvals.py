@@ -110,11 +110,13 @@ def is_inventory_unknown(facts: Facts, datacenter: str) -> bool:
 
 
 def shows_earlier_run(facts: Facts, datacenter: str) -> bool:
-    """Whether Consul has something that only a run writes. Other tools can have installed the hosts."""
+    """Whether a run can have deployed the datacenter. Hosts that only got a copy of their files don't show that."""
     status = facts.observed.datacenters.get(datacenter)
     changes = status.list_changes("policy", "role") if status else []
     has_objects = any(change.verb is not Verb.CREATE and not change.is_foreign for change in changes)
-    return has_objects or datacenter in facts.observed.lost_states
+    hosts = [host for host in facts.compared_hosts if host.datacenter == datacenter]
+    has_hosts = any(facts.observed.reports[host.key].is_installed for host in hosts)
+    return has_objects or has_hosts or datacenter in facts.observed.lost_states
 
 
 def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
