@@ -13,7 +13,9 @@ public static class Linter
 
     private const string UnusedSuppression = "unused-suppression";
 
-    private const string WrongType = "wrong-type";
+    /// <summary>The rules after whose findings there is no value to check.</summary>
+    private static readonly ImmutableArray<string> UnusableValueRules =
+        ["wrong-type", "undefined-placeholder", "invalid-placeholder"];
 
     /// <summary>
     /// Runs all rules in parallel, and adds their findings in a fixed order. <see cref="Finish"/> sets the severities.
@@ -78,11 +80,11 @@ public static class Linter
         Func<ImmutableArray<Finding>, ImmutableArray<Finding>>? select = null
     )
     {
-        // A value of the wrong type also fails the checks of its content, but is only one mistake.
-        var mistyped = findings.Findings.Where(f => f.Rule == WrongType).Select(f => f.Span).ToHashSet();
+        // A missing value, or one of the wrong type, also fails the checks of its content, but is only one mistake.
+        var unusable = findings.Findings.Where(f => UnusableValueRules.Contains(f.Rule)).Select(ValueOf).ToHashSet();
         var shown = findings
             .Findings.Where(IsShown)
-            .Where(f => f.Rule == WrongType || !mistyped.Contains(f.Span))
+            .Where(f => UnusableValueRules.Contains(f.Rule) || !unusable.Contains(ValueOf(f)))
             .Select(f => f with { Severity = settings.SeverityOf(settings.Rules[f.Rule]) ?? f.Severity })
             .ToList();
         shown.AddRange(FindUnusedSuppressions(settings, suppressions));
@@ -102,6 +104,9 @@ public static class Linter
             !suppressions.Hides(finding)
             && !settings.Ignores(finding.Rule)
             && (finding.IsAlwaysOn || settings.SeverityOf(settings.Rules[finding.Rule]) is not null);
+
+        // A placeholder can have another value on each host.
+        static (SourceSpan, SourceSpan) ValueOf(Finding finding) => (finding.Span, finding.Span.Via?.Span ?? default);
 
         // Findings count as equal if they differ only in the Consul version, the help or the fix.
         static Finding WithoutDetails(Finding finding) =>
@@ -172,11 +177,14 @@ public static class Linter
     }
 
     /// <summary>
-    /// Combines equal findings of hosts that share a value. It keeps the fix only if all have the same.
+    /// Combines equal findings of hosts that share a value. It keeps the fix only if all have the same. If the
+    /// value is that of a placeholder, the help says where it comes from.
     /// </summary>
     private static Finding Combine(IGrouping<Finding, Finding> equal)
     {
         var first = equal.First();
+        if (ValueSource.Describe([.. equal.Select(finding => finding.Span)]) is { } source)
+            first = first with { Help = $"{first.Help} {source}".TrimStart() };
         return equal.All(f => f.Fix == first.Fix) ? first : first with { Fix = null };
     }
 

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
@@ -58,6 +59,8 @@ internal static class InventoryKeyPage
         var values = place.Values.ToList();
         if (values.Count > 0)
             output.WriteLine($"- example values: {string.Join(", ", values)}");
+        if (path[0] == "files")
+            WriteTemplateVariables(output);
         if (Example(path) is not { } example)
             return true;
         output.WriteLine();
@@ -73,6 +76,13 @@ internal static class InventoryKeyPage
         output.WriteLine();
         output.WriteLine(place.Description);
         output.WriteLine();
+    }
+
+    private static void WriteTemplateVariables(TextWriter output)
+    {
+        output.WriteLine("- variables of templates:");
+        foreach (var (name, shape) in CustomFileVariables.Shapes)
+            output.WriteLine($"  - {name}: {shape}");
     }
 
     private static void WriteKeys(SchemaNode place, TextWriter output)

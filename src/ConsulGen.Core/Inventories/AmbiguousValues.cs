@@ -22,7 +22,13 @@ public static partial class AmbiguousValues
         Numbers = 2,
     }
 
-    public static void Report(YamlMapping root, FindingBag findings)
+    public static void Report(YamlMapping root, FindingBag findings) =>
+        Report(root, Checks.Words | Checks.Numbers, findings);
+
+    /// <summary>Reports only numbers. The words in a variable are reported where it is defined.</summary>
+    internal static void ReportNumbers(YamlNode root, FindingBag findings) => Report(root, Checks.Numbers, findings);
+
+    private static void Report(YamlNode root, Checks wanted, FindingBag findings)
     {
         Visit(root, "", "", Checks.None);
 
@@ -35,19 +41,8 @@ public static partial class AmbiguousValues
                 foreach (var item in list.Items)
                     Visit(item, key, parent, checks);
             else if (checks != Checks.None)
-                Check((YamlScalar)node, checks, findings);
+                Check((YamlScalar)node, checks & wanted, findings);
         }
-    }
-
-    /// <summary>Reports the numbers that placeholders have brought to a place without a type.</summary>
-    /// <returns>The same value.</returns>
-    public static T ReportExpanded<T>(T expanded, FindingBag findings)
-        where T : Value
-    {
-        foreach (var scalar in expanded.Leaves().OfType<ScalarValue>())
-            if (scalar.Kind is ScalarKind.Integer or ScalarKind.Float && SpareZero().IsMatch(scalar.Spelling))
-                ReportNumber(scalar.Span, scalar.Spelling, scalar.Text, findings);
-        return expanded;
     }
 
     /// <param name="above">Those of the mapping with this key.</param>

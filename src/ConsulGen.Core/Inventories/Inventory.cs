@@ -173,6 +173,9 @@ public sealed record SecretDefinition(string Name, SourceSpan Span, SecretSource
 /// value.</param>
 public sealed record Level(string Label, Level? Parent, MapValue Settings)
 {
+    /// <summary>The name of the trait that it stands for. Null for other levels.</summary>
+    public string? Trait { get; init; }
+
     /// <summary>Compares by reference. Comparing the content would include all parents.</summary>
     public bool Equals(Level? other) => ReferenceEquals(this, other);
 

@@ -37,7 +37,7 @@ internal sealed class Traits
         foreach (var (key, value) in traits.Entries)
         {
             var map = value as YamlMapping ?? new YamlMapping(key.Span, []);
-            _traits[key.Text] = new Trait(key, read(map, "trait " + key.Text))
+            _traits[key.Text] = new Trait(key, read(map, "trait " + key.Text) with { Trait = key.Text })
             {
                 Names = Names(map),
                 SelectsHosts = map[HostsFrom.Key] is YamlMapping,

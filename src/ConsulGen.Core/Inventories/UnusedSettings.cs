@@ -242,10 +242,11 @@ public static class UnusedSettings
     {
         if (host.Role == Role.LoadBalancer)
             return BalancerSoftware.Parse(Nearest(host.Level, l => l["software"])?.Text).HostKind;
-        return ListValues(host.Level, l => l.Map("consul")["service_manager"]).FirstOrDefault() switch
+        var managers = ListValues(host.Level, l => l["consul"] is MapValue map ? map["service_manager"] : l["consul"]);
+        return managers.FirstOrDefault() switch
         {
             ScalarValue { Text: "supervisor" } => HostKinds.SupervisorAgents,
-            ScalarValue { HasPlaceholders: true } => HostKinds.Agents,
+            ScalarValue { HasPlaceholders: true } or PendingMerge => HostKinds.Agents,
             MapValue => HostKinds.OtherAgents,
             _ => HostKinds.SystemdAgents,
         };
@@ -264,6 +265,8 @@ public static class UnusedSettings
         if (agentKeys.Any(entry => entry.Key.StartsWith("acl", StringComparison.Ordinal)))
             return true;
         var blocks = ListValues(host, l => l["acl"]).ToList();
+        if (blocks.Concat(ListValues(host, l => l["agent"])).Any(PendingMerge.HasUnknownShape))
+            return true;
         if (blocks.Count == 0)
             return !inventory.AclObjects.IsEmpty;
         var enabled = blocks.TakeWhile(block => block is MapValue).Select(block => ((MapValue)block)["enabled"]);

@@ -53,9 +53,22 @@ internal sealed class ValueReader(FindingBag findings)
     /// </summary>
     public Entry? Setting(YamlMapping level, LevelKey key, string label)
     {
-        if (level.Entries.FirstOrDefault(e => e.Key.Text == key.Name) is not { Key: { } name, Value: { } node })
+        if (level.Entries.FirstOrDefault(e => e.Key.Text == key.Name) is not { Key: { } name } entry)
             return null;
-        Value? value = key.Expand(node) switch
+        var value = Setting(entry, key, label);
+        foreach (var earlier in name.Overrides.Reverse())
+            if (value is not null && Setting(earlier, key, label) is { } above)
+                value = Merge.Unexpanded(key.Name, above, value);
+        return value is null ? null : new Entry(key.Name, name.Span, value);
+    }
+
+    /// <inheritdoc cref="Setting(YamlMapping, LevelKey, string)"/>
+    public Value? Setting(YamlEntry entry, LevelKey key, string label)
+    {
+        var (name, node) = entry;
+        if (node is YamlScalar placeholder && PlaceholderSyntax.IsVariableOrItem(placeholder.Text))
+            return Read(placeholder, label, key.Rules);
+        return key.Expand(node) switch
         {
             YamlScalar scalar when !key.IsMap || CoreSchema.Resolve(scalar).Kind == ScalarKind.Null => Read(
                 scalar,
@@ -69,7 +82,6 @@ internal sealed class ValueReader(FindingBag findings)
             YamlMapping map when key.IsMap => ReadMap(map, label, key.Rules),
             _ => null,
         };
-        return value is null ? null : new Entry(key.Name, name.Span, value);
     }
 
     /// <summary>
@@ -88,12 +100,21 @@ internal sealed class ValueReader(FindingBag findings)
         foreach (var entry in mapping.Entries)
             CheckCharacters(entry.Key.Text, entry.Key.Span, ValueRules.Plain);
         return MapValue.Sorted(
-            mapping.Entries.Select(e => new Entry(e.Key.Text, e.Key.Span, Read(e, level, rules))),
+            mapping.Entries.Select(e => new Entry(e.Key.Text, e.Key.Span, ReadWithBases(e, level, rules))),
             new Origin(mapping.Span, level)
         );
     }
 
-    private Value Read(YamlEntry entry, string level, ValueRules rules)
+    private Value ReadWithBases(YamlEntry entry, string level, ValueRules rules)
+    {
+        var value = Read(entry, level, rules);
+        for (var i = entry.Key.Overrides.Length - 1; i >= 0; i--)
+            value = Merge.Unexpanded(entry.Key.Text, Read(entry.Key.Overrides[i], level, rules), value);
+        return value;
+    }
+
+    /// <summary>Reads the value of an entry, by the rules of its key.</summary>
+    public Value Read(YamlEntry entry, string level, ValueRules rules)
     {
         // A secret replaces a string. Metadata is a map, in which `secret` is a key like any other.
         if (entry is { Key.Text: "meta" or "Meta" or "node_meta", Value: YamlMapping metadata })
@@ -124,7 +145,8 @@ internal sealed class ValueReader(FindingBag findings)
         return false;
     }
 
-    private void CheckCharacters(string text, SourceSpan span, ValueRules rules)
+    /// <summary>Reports a line break or an invisible character that the rules don't allow.</summary>
+    public void CheckCharacters(string text, SourceSpan span, ValueRules rules)
     {
         var at = ForbiddenCharacters.IndexIn(text, rules.HasFlag(ValueRules.Lines));
         if (at < 0)

@@ -48,6 +48,12 @@ public static class Limits
     /// <summary>Characters in the custom files of all hosts.</summary>
     public const int OwnFilesText = 64 * 1024 * 1024;
 
+    /// <summary>Hosts, counted once for each custom file whose template uses the list of all hosts.</summary>
+    public const int ListedHosts = 4_000_000;
+
+    /// <summary>Values in a list of hosts. An export has each variable of each host, although few are used.</summary>
+    public const int HostListValues = 1_000_000;
+
     /// <summary>Traits in the inventory.</summary>
     public const int Traits = 1_000;
 

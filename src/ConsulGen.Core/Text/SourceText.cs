@@ -81,6 +81,9 @@ public readonly record struct SourceSpan(SourceText? Source, int Line, int Colum
     /// <summary>The position of derived values and defaults.</summary>
     public static SourceSpan None => default;
 
+    /// <summary>Where a placeholder's value comes from. Comparisons of positions ignore it.</summary>
+    public ValueSource? Via { get; init; }
+
     public bool Exists => Source is not null;
 
     public string Path => Source?.Path ?? "";
@@ -102,6 +105,11 @@ public readonly record struct SourceSpan(SourceText? Source, int Line, int Colum
     /// </summary>
     public string Describe(SourceSpan from) =>
         ReferenceEquals(from.Source, Source) ? $"line {Line}" : $"{Path}:{Line}:{Column}";
+
+    public bool Equals(SourceSpan other) =>
+        (Source, Line, Column, Length) == (other.Source, other.Line, other.Column, other.Length);
+
+    public override int GetHashCode() => HashCode.Combine(Source, Line, Column, Length);
 
     /// <summary>Sorts by file, line and column.</summary>
     public static int Compare(SourceSpan a, SourceSpan b)

@@ -192,12 +192,17 @@ public sealed record SecurityBlocks(MapValue? Gossip, MapValue? Tls, MapValue? A
 
     public bool AreUnset => Gossip is null && Tls is null && Acl is null && Ui is null;
 
-    /// <summary>Changes each block. Returns the same object if nothing changes.</summary>
-    public SecurityBlocks Select(Func<MapValue, MapValue> change)
+    /// <summary>Changes each block, which comes with its key. Returns the same object if nothing changes.</summary>
+    public SecurityBlocks Select(Func<string, MapValue, MapValue> change)
     {
-        var changed = new SecurityBlocks(Change(Gossip), Change(Tls), Change(Acl), Change(Ui));
+        var changed = new SecurityBlocks(
+            Change("gossip", Gossip),
+            Change("tls", Tls),
+            Change("acl", Acl),
+            Change("ui", Ui)
+        );
         return changed == this ? this : changed;
 
-        MapValue? Change(MapValue? block) => block is null ? null : change(block);
+        MapValue? Change(string key, MapValue? block) => block is null ? null : change(key, block);
     }
 }

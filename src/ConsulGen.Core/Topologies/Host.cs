@@ -140,4 +140,8 @@ public readonly record struct HostSources(
     ScalarValue? PortOffset,
     ScalarValue? PortSet,
     ScalarValue? Software
-);
+)
+{
+    /// <summary>The host in the inventory, with its groups and traits.</summary>
+    public HostEntry? Entry { get; init; }
+}

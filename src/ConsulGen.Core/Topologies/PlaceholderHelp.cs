@@ -7,6 +7,7 @@ public static class PlaceholderHelp
     [
         ("${address}", "The host's address."),
         ("${node_name}", "The host's name."),
+        ("${ansible_name}", "The host's name in Ansible, which is `inventory_hostname` there."),
         ("${datacenter}", "The name of the host's datacenter."),
         ("${role}", "`server`, `client` or `load_balancer`."),
         ("${zone}", "The host's zone."),

@@ -1,7 +1,6 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Import;
 
@@ -155,9 +154,15 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
         }
 
         ReportWrongType(scalar, key, type);
-        return type is "string" or "duration"
-            ? new ScalarValue(ScalarKind.String, scalar.Text) { Origin = scalar.Origin }
-            : ExpandedTypes.ConvertScalar(scalar, type) ?? scalar;
+        var (kind, text) = type switch
+        {
+            "string" or "duration" => (ScalarKind.String, scalar.Text),
+            "bool" when scalar.Text is "true" or "false" => (ScalarKind.Boolean, scalar.Text),
+            "int" or "uint" when long.TryParse(scalar.Text, CultureInfo.InvariantCulture, out var parsed) =>
+                (ScalarKind.Integer, parsed.ToString(CultureInfo.InvariantCulture)),
+            _ => (scalar.Kind, scalar.Text),
+        };
+        return new ScalarValue(kind, text) { Origin = scalar.Origin };
     }
 
     /// <summary>What a null in a list or map becomes.</summary>

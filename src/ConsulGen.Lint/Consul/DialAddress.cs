@@ -21,7 +21,8 @@ internal static class DialAddress
         var isIPv6 = address.IndexOf(':', StringComparison.Ordinal) != portColon;
         if (isIPv6 && !endsWithBracket && address[portColon - 1] != ']')
             return ("has an IPv6 address without brackets", "Write `[ADDRESS]:PORT`, such as `[${address}]:80`.");
-        var hasPort = portColon > 0 && portColon < address.Length - 1 && !endsWithBracket;
+        // Without a host, Go dials the local machine (net.Dial).
+        var hasPort = portColon >= 0 && portColon < address.Length - 1 && !endsWithBracket;
         return hasPort ? null : ("has no port", $"Write `{address.TrimEnd(':')}:PORT`.");
     }
 

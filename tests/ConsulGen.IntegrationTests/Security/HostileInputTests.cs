@@ -63,6 +63,8 @@ public sealed partial class HostileInputTests
         [nameof(Limits.ExpandedText)] = "characters that placeholders expand to on all hosts",
         [nameof(Limits.ExpandedValues)] = "values in a list or mapping that a placeholder expands to",
         [nameof(Limits.SettingsText)] = "characters in the settings and join lists of all hosts",
+        [nameof(Limits.ListedHosts)] = "hosts, counted once for each of your files whose template uses `hosts`",
+        [nameof(Limits.HostListValues)] = "values in each list of hosts, with those that you don't use",
         [nameof(Limits.Traits)] = "traits",
         [nameof(Limits.TraitLevels)] = "uses of traits",
         [nameof(Limits.InheritedValues)] = "inherited values that are copied because a level changes their mapping",

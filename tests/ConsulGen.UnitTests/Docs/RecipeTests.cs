@@ -108,7 +108,7 @@ public sealed partial class RecipeTests
             """
             { "s1": "10.0.0.1",
               "s2": { "address": "10.0.0.2", "consul_services": [{ "name": "web", "port": 80, "tags": ["blue"] }] },
-              "s3": "10.0.0.3" }
+              "s3": { "address": "10.0.0.3", "consul_services": [{ "name": "job", "checks": [{ "ttl": "5m" }] }] } }
             """
         );
         const string rest = """
@@ -120,8 +120,12 @@ public sealed partial class RecipeTests
         var built = Tool.Run("build", scratch.Write("x.yml", $"{ReadBlock(Move)}\n{rest}"), "-o", scratch["out"]);
 
         Assert.True(built.ExitCode == 0, built.Out);
-        var file = Assert.Single(Directory.GetFiles(scratch["out/x/hosts"], "service-*", SearchOption.AllDirectories));
-        Assert.Matches("(?s)name += \"web\".*port += 80.*blue", File.ReadAllText(file));
+        var files = Directory.GetFiles(scratch["out/x/hosts"], "service-*", SearchOption.AllDirectories);
+        Assert.Collection(
+            files.Order(StringComparer.Ordinal).Select(File.ReadAllText),
+            web => Assert.Matches("(?s)name += \"web\".*port += 80.*blue", web),
+            job => Assert.Matches("(?s)name += \"job\".*ttl += \"5m\"", job)
+        );
     }
 
     [Fact]

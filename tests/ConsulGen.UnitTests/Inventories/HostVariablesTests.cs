@@ -7,8 +7,11 @@ public sealed class HostVariablesTests
           "s1": {"ansible_host": "10.0.0.1", "env": "ops", "password": "s3cr3t"},
           "w1": {"ansible_host": "10.0.1.1", "env": {"__ansible_unsafe": "prod"}, "text": "${address}",
                  "p": {"az": "a"}, "nodes": [{"port": 81, "on": true, "id": "1.10", "x": null, "tags": []}],
-                 "jinja": [{"a": "{{ s3cr3t }}"}], "vault": {"__ansible_vault": "s3cr3t"}},
-          "w2": {"ansible_host": "10.0.1.2"}}},
+                 "jinja": [{"a": "{{ 's3cr3t' | upper }}"}], "vault": {"__ansible_vault": "s3cr3t"},
+                 "go": {"__ansible_unsafe": "{{ GetPrivateIP }}"}, "alias": "{{ p }}", "number": 7,
+                 "refs": ["{{ inventory_hostname_short }}:{{ alias.az }}", "{{ number }}", "a {{ go }}"],
+                 "circle": "{{circle}}", "hidden": "a{{ vault }}", "fact": "{{ ansible_hostname }}", "port": 90001},
+          "w2": {"ansible_host": "10.0.1.2", "fact": "{{ ansible_hostname }}", "port": 80}}},
          "consul": {"hosts": ["s1"]}, "web": {"hosts": ["w1", "w2"]}}
         """;
 
@@ -53,6 +56,25 @@ public sealed class HostVariablesTests
     }
 
     [Fact]
+    public void plain_references_are_replaced_also_through_the_export()
+    {
+        var first = Compile("refs, go");
+        foreach (var compilation in new[] { first, Compile("refs, go", export: first.HostExports.Single().Text) })
+            Assert.Equal(
+                """{"env":"default","go":"{{ GetPrivateIP }}","refs":["w1:a",7,"a {{ GetPrivateIP }}"]}""",
+                ShowVars(compilation, "w1")
+            );
+    }
+
+    [Fact]
+    public void a_finding_names_the_host_and_the_source_of_its_value()
+    {
+        var compilation = Compile("port", "'w[1:2]': { services: { a: { port: '${vars.port}' } } }");
+        var error = compilation.Findings.Single(finding => finding.Severity == Severity.Error);
+        Assert.Contains("The value of w1 comes from (export of hosts.ini):8:", error.Help, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void they_win_over_inherited_values_and_lose_to_hosts()
     {
         Assert.Equal("""{"env":"prod"}""", ShowVars(Compile("env"), "w1"));
@@ -68,14 +90,19 @@ public sealed class HostVariablesTests
         Assert.Contains("ops", Compile("env").HostExports.Single().Text, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("jinja", "A part of `jinja` of `w1` is a template")]
-    [InlineData("vault", "`vault` of `w1` is encrypted with Ansible Vault.")]
+    [InlineData("jinja", "`jinja` of w1 has more Jinja than plain references")]
+    [InlineData("hidden", "`hidden` of w1 refers to `vault`, which is encrypted")]
+    [InlineData("fact", "`fact` of w1, w2 refers to `ansible_hostname`, which is no variable")]
+    [InlineData("circle", "has references in a circle")]
+    [InlineData("vault", "`vault` of w1 is encrypted with Ansible Vault.")]
     [InlineData("evn", "has the variable `evn`.")]
     public void an_unknown_value_is_an_error(string vars, string message)
     {
         var compilation = Compile(vars);
         var error = compilation.Findings.Single(finding => finding.Severity == Severity.Error);
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain("s3cr3t", compilation.HostExports.Single().Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("s3cr3t", error.Message + error.Span.Source!.Text, StringComparison.Ordinal);
+        var exports = (compilation as CompiledInventory)?.HostExports ?? [];
+        Assert.DoesNotContain(exports, export => export.Text.Contains("s3cr3t", StringComparison.Ordinal));
     }
 }

@@ -11,9 +11,9 @@ public class RareSettingTests
         """;
 
     [Theory]
-    [InlineData("agent: { limits: { rpc_rate: '${vars.flag}' } }", "is true or false, but Consul needs a number")]
-    [InlineData("agent: { node_meta: '${vars.flag}' }", "Consul needs a mapping of strings")]
-    [InlineData("agent: { enable_debug: '${vars.number}' }", "is a number, but Consul needs true or false")]
+    [InlineData("agent: { limits: { rpc_rate: '${vars.flag}' } }", "must be a number, but is `true`")]
+    [InlineData("agent: { node_meta: '${vars.flag}' }", "must be a mapping of strings")]
+    [InlineData("agent: { enable_debug: '${vars.number}' }", "must be true or false, but is `3`")]
     [InlineData("prometheus: { cert_file: /a }", "`cert_file` and `key_file` work only together")]
     [InlineData("prometheus: { ca_file: a }", "`a` is not a valid value for `ca_file`")]
     [InlineData("secrets: { a b: { env: A } }", "`a b` can't be the name of a secret")]

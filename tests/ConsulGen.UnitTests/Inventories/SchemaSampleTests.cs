@@ -46,7 +46,8 @@ public class SchemaSampleTests
 
         Assert.Equal(2, results.Count);
 
-        bool IsValid(YamlNode node) => schema.Validate(JToken.Load(new YamlJsonReader(node))).Count == 0;
+        bool IsValid(YamlNode node) =>
+            schema.Validate(JToken.Load(new YamlJsonReader(node, isExpanded: false))).Count == 0;
     }
 
     private static YamlMapping Parse(IEnumerable<string> hosts)

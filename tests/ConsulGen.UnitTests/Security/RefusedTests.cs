@@ -4,7 +4,7 @@ namespace ConsulGen.Tests.Security;
 public class RefusedTests
 {
     [Theory]
-    [InlineData("agent: { retry_interval: \"${vars.v}\" }", "10", "wrong-type")]
+    [InlineData("agent: { retry_interval: \"${vars.v}\" }", "10", "value-not-allowed")]
     [InlineData("agent: { retry_interval: \"${vars.v}\" }", "10s", "")]
     [InlineData("agent: { retry_interval: \"${vars.v}\" }", "1m30s", "")]
     [InlineData("supervisor: { startsecs: \"${vars.v}\" }", "x", "invalid-override")]

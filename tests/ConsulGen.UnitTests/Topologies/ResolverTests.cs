@@ -402,7 +402,7 @@ public class ResolverTests
     )]
     [InlineData("vars: { p: abc }\nagent: { ports: { http: \"${vars.p}\" } }", "wrong-type")]
     [InlineData("vars: { m: { a: 1 } }\nagent: { node_meta: { a: \"${vars.m}\" } }", "wrong-type")]
-    [InlineData("vars: { m: { a: 1 } }\nsystemd: { Service: { Environment: \"${vars.m}\" } }", "invalid-override")]
+    [InlineData("vars: { m: { a: 1 } }\nsystemd: { Service: { Environment: \"${vars.m}\" } }", "wrong-type")]
     [InlineData("agent: { data_dir: { secret: k } }\nsecrets: { k: { env: KEY } }", "invalid-path")]
     [InlineData("secrets: { k: { env: PATH } }", "value-not-allowed")]
     [InlineData("prometheus: { jobs: { '': { tags: [x] } } }", "invalid-name")]

@@ -40,6 +40,37 @@ public sealed class ServiceLoopTests
     }
 
     [Fact]
+    public void a_key_that_an_item_lacks_leaves_its_setting_out()
+    {
+        const string table = "t: [{ name: a, id: x, port: 81, tags: [blue] }, { name: c, checks: [{ ttl: 5s }] }]";
+        const string looped = """
+            b: { loop: "${vars.t}", id: "${item.id}", name: "${item.name}", port: "${item.port}",
+                    tags: ["${item.tags}", all], checks: "${item.checks}" }
+            """;
+        const string writtenOut = """
+            x: { name: a, port: 81, tags: [blue, all] }, c: { tags: [all], checks: [{ ttl: 5s }] }
+            """;
+        Assert.Equal(ListFiles(writtenOut), ListFiles(looped, table));
+    }
+
+    [Fact]
+    public void a_key_is_known_if_an_item_of_another_host_has_it()
+    {
+        var yaml = Inventory("b: { loop: '${vars.n}', port: 80, tags: '${item.tags}' }", "n: [{}]")
+            .Replace("w1:", "w2: { address: 10.0.1.2, vars: { n: [{ tags: [a] }] } }, w1:", StringComparison.Ordinal);
+        Assert.DoesNotContain(Inputs.Findings(yaml), IsError);
+    }
+
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData(", c: { loop: '${vars.t}', port: 81, checks: '${item.checks}' }", 0)]
+    public void checks_that_no_service_uses_are_reported(string other, int count)
+    {
+        var yaml = Inventory("b: { loop: '${vars.t}', port: 80 }" + other, "t: [{ note: a, checks: [{ ttl: 5s }] }]");
+        Assert.Equal(count, Inputs.Findings(yaml).Count(finding => finding.Rule == "unused-setting"));
+    }
+
+    [Fact]
     public void an_empty_list_gives_no_instance() =>
         Assert.Equal(ListFiles(""), ListFiles($"b: {{ loop: [], {Beacon} }}"));
 
@@ -57,12 +88,15 @@ public sealed class ServiceLoopTests
     [InlineData("b: { loop: [x, y], port: 80 }", "loop-items-conflict: The items `x` and `y` give two instances")]
     [InlineData("b: { loop: [x, X], id: '${item}' }", "of `b` the ID `X`.")]
     [InlineData("b: { loop: [x, y], id: '${item}', port: 80 }", "of `b` the port 80.")]
-    [InlineData("b: { loop: [{ a: 1 }], port: '${item.port}' }", "because the item `{ a: 1 }` lacks that key.")]
+    [InlineData("b: { loop: [{ a: 1 }], port: '${item.port}' }", "because no item of the `loop` has that key.")]
+    [InlineData("b: { loop: [{ a: 1 }, { c: 1 }], id: 'b${item.a}' }", "because the item `{ c: 1 }` lacks that key.")]
+    [InlineData("b: { loop: [{ id: a, port: 1 }, { prot: 2 }], id: '${item.id}', port: '${item.port}' }", "key `prot`")]
+    [InlineData("b: { loop: ['web-[1:3]'], id: '${item}' }", "ranges work only for hosts")]
     [InlineData("b: { port: '${item}' }", "because the service has no `loop`.")]
-    [InlineData("b: { port: '${port}' }", "because the service has no `port` yet.")]
-    [InlineData("b: { tags: ['${port}'] }", "because the service has no `port` yet.")]
-    [InlineData("b: { port: 80, tags: ['${vars.url}'] }", "because it doesn't stand in a service.")]
-    [InlineData("b: { loop: '${vars.text}' }", "`loop` needs a list")]
+    [InlineData("b: { port: '${port}' }", "so it refers to itself.")]
+    [InlineData("b: { tags: ['${port}'] }", "because the service has no `port`.")]
+    [InlineData("b: { loop: ['${vars.url}'] }", "because it doesn't stand in a service.")]
+    [InlineData("b: { loop: '${vars.text}' }", "wrong-type: `loop` must be a list")]
     [InlineData("b: { loop: { a: 1 } }", "wrong-type")]
     [InlineData("b: { port: 80, managed: '${vars.text}' }", "`managed` must be true or false")]
     [InlineData("b: { port: 80, managed: nope }", "wrong-type")]

@@ -18,30 +18,23 @@ public sealed class CustomFiles
     /// <summary>Each file gets at least this many of <see cref="TemplateLimits.TotalSteps"/>.</summary>
     private const int MinSteps = 2_000;
 
-    private readonly Topology _topology;
+    /// <summary>The steps that a template gets for each host that it can list.</summary>
+    private const int StepsPerHost = 16;
+
     private readonly ReferencedFiles _read;
     private readonly FindingBag _findings;
-    private readonly TemplateLimits _limits;
-    private readonly ListValue _datacenters;
-    private readonly Dictionary<string, ListValue> _servers;
+    private readonly CustomFileVariables _variables;
 
     /// <summary>By name and position. Null for a template that can't be used.</summary>
     private readonly Dictionary<(string Name, SourceSpan Span), (SourceText? Text, Template Template)?> _templates = [];
     private readonly Dictionary<(string Name, SourceSpan Span), string?> _copies = [];
     private long _characters;
 
-    private CustomFiles(Topology topology, int files, ReferencedFiles read, FindingBag findings)
+    private CustomFiles(Topology topology, ReferencedFiles read, FindingBag findings)
     {
-        _topology = topology;
         _read = read;
         _findings = findings;
-        _limits = new TemplateLimits(Math.Max(MinSteps, TemplateLimits.TotalSteps / files), MaxCharacters);
-        _datacenters = new ListValue([.. topology.Datacenters.Select(Datacenter)]);
-        // Leave out datacenters whose servers are a pool, which has no list of addresses. A template that uses
-        // `servers` gets a finding there.
-        _servers = topology
-            .Datacenters.Where(d => d.ServerPool is null)
-            .ToDictionary(d => d.Name, d => ListValue.From(d.Servers.Select(s => s.Address)));
+        _variables = new CustomFileVariables(topology);
     }
 
     /// <summary>Adds the rendered files to the topology.</summary>
@@ -50,18 +43,46 @@ public sealed class CustomFiles
         var hosts = topology.Managed.Hosts.Where(h => !h.CustomFiles.IsEmpty).ToList();
         if (hosts.Count == 0)
             return topology;
-        var files = new CustomFiles(topology, hosts.Sum(h => h.CustomFiles.Length), read, findings);
+        var files = new CustomFiles(topology, read, findings);
+        var all = hosts.SelectMany(host => host.CustomFiles).ToList();
+        var listing = all.FindAll(files.ListsHosts);
+        var hostCount = topology.Hosts.Count();
+        if ((long)listing.Count * hostCount > Limits.ListedHosts)
+        {
+            Limits.Report(
+                findings,
+                listing[^1].Span,
+                $"{Limits.Count(Limits.ListedHosts)} hosts in templates, counted once for each file that uses `hosts`",
+                "Write these files on fewer hosts, or let their programs ask Consul."
+            );
+            return topology;
+        }
+
+        // Files that list hosts have their own steps, so that many small files don't starve a load balancer's.
+        var plainLimits = ShareSteps(all.Count - listing.Count, MinSteps);
+        var listingLimits = ShareSteps(listing.Count, MinSteps + (StepsPerHost * hostCount));
         var expanded = new Dictionary<string, ImmutableArray<ExpandedFile>>();
         foreach (var host in hosts)
-            expanded[host.BundlePath] = [.. host.CustomFiles.Select(f => files.Expand(f, host)).OfType<ExpandedFile>()];
+            expanded[host.BundlePath] =
+            [
+                .. host
+                    .CustomFiles.Select(f => files.Expand(f, host, files.ListsHosts(f) ? listingLimits : plainLimits))
+                    .OfType<ExpandedFile>(),
+            ];
         return topology.With(expanded);
     }
 
-    private ExpandedFile? Expand(CustomFile file, Host host)
+    private static TemplateLimits ShareSteps(int files, int minimum) =>
+        new(Math.Max(minimum, TemplateLimits.TotalSteps / Math.Max(1, files)), MaxCharacters);
+
+    private bool ListsHosts(CustomFile file) =>
+        !file.IsCopied && TemplateOf(file)?.Template.Uses(CustomFileVariables.HostList) is true;
+
+    private ExpandedFile? Expand(CustomFile file, Host host, TemplateLimits limits)
     {
         if (_characters > Limits.OwnFilesText)
             return null;
-        if ((file.IsCopied ? Copy(file.Source) : Render(file, host)) is not { } text)
+        if ((file.IsCopied ? Copy(file.Source) : Render(file, host, limits)) is not { } text)
             return null;
         _characters += text.Length;
         if (_characters > Limits.OwnFilesText)
@@ -77,11 +98,12 @@ public sealed class CustomFiles
     private string? Copy(ScalarValue name) =>
         _copies.GetOrAdd((name.Text, name.Span), _ => _read.ReadContent(name, Rule, _findings)?.Text);
 
-    private string? Render(CustomFile file, Host host)
+    private string? Render(CustomFile file, Host host, TemplateLimits limits)
     {
         if (TemplateOf(file) is not var (source, template))
             return null;
-        var (text, problems) = template.Render(Variables(file, host), Escapes.ForPath(file.Path), _limits);
+        var variables = _variables.For(file, host, ListsHosts(file));
+        var (text, problems) = template.Render(variables, Escapes.ForPath(file.Path), limits);
         foreach (var problem in problems)
             Report(file, source, problem, host);
         return text.EndsWith('\n') || text.Length == 0 ? text : text + "\n";
@@ -105,25 +127,6 @@ public sealed class CustomFiles
         return template is null ? null : (source, template);
     }
 
-    /// <summary>The variables of a template: the same names as placeholders, and the topology.</summary>
-    private MapValue Variables(CustomFile file, Host host)
-    {
-        // Templates can test {% if agent %}, because load balancers have none.
-        var agent = host as Agent;
-        List<(string Name, Value Value)> variables =
-        [
-            ("datacenters", _datacenters),
-            ("name", ScalarValue.From(_topology.Name)),
-            ("agent", agent?.Config ?? (Value)Nothing),
-            ("consul_version", agent is null ? Nothing : ScalarValue.From(agent.Version.ToString())),
-            ("services", new ListValue([.. agent?.Services.Select(s => s.Definition) ?? []])),
-        ];
-        if (_servers.TryGetValue(host.Datacenter, out var servers))
-            variables.Add(("servers", servers));
-        variables.AddRange(file.Variables.Entries.Select(entry => (entry.Key, entry.Value)));
-        return MapValue.Derived(variables.DistinctBy(variable => variable.Name));
-    }
-
     private void Report(CustomFile file, SourceText? source, TemplateProblem problem, Host? host)
     {
         // Reports an error of a shared template once, not for each host.
@@ -135,27 +138,4 @@ public sealed class CustomFiles
             shared: problem.Message
         );
     }
-
-    private static Value Datacenter(Datacenter datacenter) =>
-        MapValue.InOrder(
-            ("name", ScalarValue.From(datacenter.Name)),
-            ("servers", Hosts(datacenter.Servers)),
-            ("clients", Hosts(datacenter.Clients)),
-            ("load_balancers", Hosts(datacenter.LoadBalancers))
-        );
-
-    private static ListValue Hosts(IEnumerable<Host> hosts) =>
-        new([
-            .. hosts.Where(h => h.Pool is null).Select(h =>
-                (Value)
-                    MapValue.InOrder(
-                        ("node_name", ScalarValue.From(h.Name)),
-                        ("address", ScalarValue.From(h.Address)),
-                        ("zone", h.Sources.Zone ?? Nothing),
-                        ("managed", ScalarValue.From(h.IsManaged))
-                    )
-            ),
-        ]);
-
-    private static readonly ScalarValue Nothing = new(ScalarKind.Null, "null");
 }

@@ -19,7 +19,12 @@ public static class ConfigText
     /// </summary>
     /// <param name="reportsRepeats">Whether an attribute that HCL sets twice is a finding.</param>
     /// <returns>Null if the text can't be read.</returns>
-    public static MapValue? Read(SourceText source, FindingBag findings, bool reportsRepeats = false)
+    public static MapValue? Read(
+        SourceText source,
+        FindingBag findings,
+        bool reportsRepeats = false,
+        int maxJsonValues = ReadLimits.Values
+    )
     {
         var isJson =
             source.Path.EndsWith(".json", StringComparison.OrdinalIgnoreCase)
@@ -27,7 +32,7 @@ public static class ConfigText
         try
         {
             return isJson
-                ? new JsonParser(source, findings).Document()
+                ? new JsonParser(source, findings, maxJsonValues).Document()
                 : new HclParser(source, reportsRepeats).Document();
         }
         catch (SyntaxException e)

@@ -6,7 +6,7 @@ namespace ConsulGen.Core.Formats;
 /// Reads JSON with positions. It accepts comments and trailing commas, which people copy from tutorials although Consul
 /// rejects them.
 /// </summary>
-internal sealed partial class JsonParser(SourceText source, FindingBag findings)
+internal sealed partial class JsonParser(SourceText source, FindingBag findings, int maxValues)
 {
     private static readonly JsonReaderOptions Options = new()
     {
@@ -48,6 +48,26 @@ internal sealed partial class JsonParser(SourceText source, FindingBag findings)
         }
     }
 
+    /// <summary>Counts the values up to the first mistake, without keeping them.</summary>
+    public static int CountValues(string json)
+    {
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(json), Options);
+        var count = 0;
+        try
+        {
+            while (reader.Read())
+                if (reader.TokenType
+                    is not (JsonTokenType.PropertyName or JsonTokenType.EndArray or JsonTokenType.EndObject))
+                    count++;
+        }
+        catch (JsonException)
+        {
+            // Document reports the mistake.
+        }
+
+        return count;
+    }
+
     /// <summary>Replaces comments with spaces, so that positions stay the same.</summary>
     private static string BlankComments(SourceText source, FindingBag findings)
     {
@@ -71,7 +91,7 @@ internal sealed partial class JsonParser(SourceText source, FindingBag findings)
     private Value ReadValue(ref Utf8JsonReader reader)
     {
         var origin = new Origin(SpanOfToken(ref reader), "");
-        if (++_count > ReadLimits.Values)
+        if (++_count > maxValues)
             throw new SyntaxException(_at.Index, 1, "It has too many values.", "Split it into several files.");
         if (reader.TokenType == JsonTokenType.StartObject)
             return ReadMap(ref reader, origin.Span);

@@ -84,9 +84,27 @@ public sealed class RuleEvaluator
             return IsTrue(equal.Left) == IsTrue(equal.Right);
         if (condition is NotEqualBinaryExpression { Left: BinaryExpression } unequal)
             return IsTrue(unequal.Left) != IsTrue(unequal.Right);
-        var value = condition.EvaluateAsync(_context).AsTask().GetAwaiter().GetResult();
+        if (condition is BinaryExpression { Right: LiteralExpression { Value: BooleanValue } } comparison)
+            RefuseBooleanText(comparison.Left, Evaluate(comparison.Left), isCompared: true);
+        var value = Evaluate(condition);
+        RefuseBooleanText(condition, value, isCompared: false);
         var isEmpty = value is StringValue or ArrayValue or DictionaryValue && EmptyValue.Instance.Equals(value);
         return !isEmpty && value.ToBooleanValue(_context);
+    }
+
+    private FluidValue Evaluate(Expression value) => value.EvaluateAsync(_context).AsTask().GetAwaiter().GetResult();
+
+    /// <summary>Exports have texts such as "false" in <c>vars</c>. Elsewhere, a rule tests if a text exists.</summary>
+    private void RefuseBooleanText(Expression operand, FluidValue value, bool isCompared)
+    {
+        if (StrictLiquid.ReadBooleanText(value, _context) is not { } flag || (flag && !isCompared))
+            return;
+        var names = (operand as MemberExpression)?.Segments.Select(segment => segment.GetSegmentName()).ToList();
+        var text = value.ToStringValue(_context);
+        if (names?.Contains("vars") is true)
+            throw new FluidException(
+                $"`{string.Join('.', names)}` is the text \"{text}\", and no boolean. Compare it with `\"{text}\"`."
+            );
     }
 
     private void CountSteps(long steps)

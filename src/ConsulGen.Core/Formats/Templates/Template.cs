@@ -11,7 +11,7 @@ namespace ConsulGen.Core.Formats;
 /// A Liquid template. It can read only its variables, not files or the clock. Each value that it prints is escaped,
 /// unless it has the filter <c>raw</c> or one of <see cref="Escapes.Filters"/>.
 /// </summary>
-internal sealed partial class Template(string text, IFluidTemplate template)
+internal sealed partial class Template(string text, IFluidTemplate template, HashSet<string> names)
 {
     private const string EscapeFilter = "autoescape";
 
@@ -29,7 +29,9 @@ internal sealed partial class Template(string text, IFluidTemplate template)
         {
             // The white space moves into the tag, so that positions stay the same.
             var parsed = Parser.Parse(dropsTagLines ? TagLine().Replace(text, "{%$1$2$3%}") : text);
-            return (new Template(text, new EscapingRewriter().VisitTemplate(parsed)), null);
+            var strict = new StrictLiquid();
+            var rewritten = new EscapingRewriter().VisitTemplate(strict.VisitTemplate(parsed));
+            return (new Template(text, rewritten, strict.Variables), null);
         }
         catch (ParseException e)
         {
@@ -42,6 +44,9 @@ internal sealed partial class Template(string text, IFluidTemplate template)
             );
         }
     }
+
+    /// <summary>Whether the template names a variable.</summary>
+    public bool Uses(string variable) => names.Contains(variable);
 
     /// <summary>The text, and the problems that only occur with these values.</summary>
     /// <param name="variables">A <see cref="MapValue"/>, or an <see cref="ITemplateModel"/>.</param>
@@ -84,6 +89,8 @@ internal sealed partial class Template(string text, IFluidTemplate template)
 
         foreach (var (path, others) in context.Missing.DistinctBy(m => m.Path))
             problems.Add(Missing(text, path, others));
+        foreach (var (word, message, help) in context.Mistakes.Values)
+            problems.Add(new(message, Math.Max(0, WordIn(text, word)), Math.Max(1, word.Length), help));
         return (rendered, problems);
     }
 
@@ -110,6 +117,7 @@ internal sealed partial class Template(string text, IFluidTemplate template)
                     ? ArrayValue.Create([.. list.Values.Select(item => Verbatim(escape(item.ToStringValue(context))))])
                     : Verbatim(escape(input.ToStringValue(context)))
             );
+        StrictLiquid.AddFilters(options);
         return options.Build();
     }
 
@@ -213,6 +221,9 @@ internal sealed class RenderContext(TemplateOptions options, Func<string, string
     /// Unknown names that the template used, and the names that exist there. Null if the value is a secret.
     /// </summary>
     public List<(string Path, IEnumerable<string>? Others)> Missing { get; } = [];
+
+    /// <summary>The first mistake for each word.</summary>
+    public OrderedDictionary<string, LiquidMistake> Mistakes { get; } = [];
 }
 
 /// <param name="Offset">The index in the template's text.</param>

@@ -10,15 +10,25 @@ public static class Merge
     /// Merges <paramref name="below"/> into the map that it inherits. Nulls stay in the result, because they can also
     /// remove derived keys. <see cref="Prune"/> removes them at the end. Both maps must be sorted.
     /// </summary>
-    public static MapValue Maps(MapValue above, MapValue below)
+    public static MapValue Maps(MapValue above, MapValue below) => Maps(above, below, canWait: false);
+
+    /// <summary>The entries must be sorted.</summary>
+    public static MapValue Maps(ReadOnlySpan<Entry> above, MapValue below) => Maps(above, below, canWait: false);
+
+    /// <summary>Merges two values of a key whose placeholders are expanded.</summary>
+    internal static Value Values(string key, Value above, Value below) => Values(key, above, below, canWait: false);
+
+    /// <summary>Merges two values before expansion. The result can contain a <see cref="PendingMerge"/>.</summary>
+    internal static Value Unexpanded(string key, Value above, Value below) => Values(key, above, below, canWait: true);
+
+    private static MapValue Maps(MapValue above, MapValue below, bool canWait)
     {
         if (above.IsEmpty)
             return below;
-        return below.IsEmpty ? above : Maps(above.Entries.AsSpan(), below);
+        return below.IsEmpty ? above : Maps(above.Entries.AsSpan(), below, canWait);
     }
 
-    /// <summary>The entries must be sorted.</summary>
-    public static MapValue Maps(ReadOnlySpan<Entry> above, MapValue below)
+    private static MapValue Maps(ReadOnlySpan<Entry> above, MapValue below, bool canWait)
     {
         var under = below.Entries.AsSpan();
         var merged = new Entry[above.Length + under.Length - CountSharedKeys(above, under)];
@@ -32,7 +42,7 @@ public static class Merge
             else if (order > 0)
                 merged[k] = under[j++];
             else
-                merged[k] = Override(above[i++], under[j++]);
+                merged[k] = Override(above[i++], under[j++], canWait);
         }
 
         return MapValue.Sorted(merged, below.Origin);
@@ -46,19 +56,22 @@ public static class Merge
         return right.IsEmpty ? -1 : string.CompareOrdinal(left[0].Key, right[0].Key);
     }
 
-    private static Entry Override(Entry upper, Entry lower) =>
-        (upper.Value, lower.Value) switch
+    private static Entry Override(Entry upper, Entry lower, bool canWait)
+    {
+        var value = Values(lower.Key, upper.Value, lower.Value, canWait);
+        return ReferenceEquals(value, lower.Value) ? lower : lower with { Value = value };
+    }
+
+    private static Value Values(string key, Value above, Value below, bool canWait) =>
+        (above, below) switch
         {
-            (MapValue a, MapValue b) => lower with { Value = Maps(a, b) },
-            (ListValue a, ListValue { Adds: true } b) => lower with
-            {
-                Value = RemoveRepeatedTags(lower.Key, b.AppendTo(a)),
-            },
+            (MapValue a, MapValue b) => Maps(a, b, canWait),
+            _ when canWait && PendingMerge.IsNeeded(above, below) => new PendingMerge(above, below),
+            (ListValue a, ListValue { Adds: true } b) => RemoveRepeatedTags(key, b.AppendTo(a)),
             // The inherited list was removed, so this one doesn't add to anything.
-            (_, ListValue { Adds: true } b) => lower with { Value = new ListValue(b.Items) { Origin = b.Origin } },
-            (ListValue { Span.Exists: true } a, ListValue b) when a.Span != b.Span =>
-                lower with { Value = b.AsReplacement() },
-            _ => lower,
+            (_, ListValue { Adds: true } b) => new ListValue(b.Items) { Origin = b.Origin },
+            (ListValue { Span.Exists: true } a, ListValue b) when a.Span != b.Span => b.AsReplacement(),
+            _ => below,
         };
 
     /// <summary>

@@ -9,6 +9,10 @@ public readonly record struct Origin(SourceSpan Span, string Level)
 
     /// <summary>Whether it is in a trait, which hosts of unrelated groups can share.</summary>
     public bool IsTrait => Level?.StartsWith("trait ", StringComparison.Ordinal) is true;
+
+    /// <summary>The host, or the range of hosts, that sets it. Null on other levels.</summary>
+    public string? Host =>
+        Level?.StartsWith("host ", StringComparison.Ordinal) is true ? Level["host ".Length..] : null;
 }
 
 /// <summary>A scalar, list, map or secret reference, from the inventory or derived from it.</summary>
@@ -39,6 +43,7 @@ public abstract class Value
         {
             MapValue map => map.Entries.SelectMany(e => e.Value.Leaves()),
             ListValue list => list.Items.SelectMany(item => item.Leaves()),
+            PendingMerge merge => merge.Above.Leaves().Concat(merge.Below.Leaves()),
             _ => [this],
         };
 
@@ -52,6 +57,10 @@ public abstract class Value
             ScalarValue scalar => change(scalar),
             ListValue list => list.With([.. list.Items.Select(item => item.ReplaceScalars(change))]),
             MapValue map => map.Select(change, static (entry, change) => entry.Value.ReplaceScalars(change)),
+            PendingMerge merge => new PendingMerge(
+                merge.Above.ReplaceScalars(change),
+                merge.Below.ReplaceScalars(change)
+            ),
             _ => this,
         };
 

@@ -23,6 +23,11 @@ public sealed class YamlScalar(SourceSpan span, string text, bool plain) : YamlN
 
     /// <summary>Whether this is a key with a plus, which adds to an inherited list.</summary>
     public bool Adds { get; init; }
+
+    /// <summary>
+    /// For a key: its entries in bases, the earliest first, if a placeholder hides how they merge with its value.
+    /// </summary>
+    public ImmutableArray<YamlEntry> Overrides { get; init; } = [];
 }
 
 /// <summary>A YAML list with its position.</summary>

@@ -23,9 +23,12 @@ internal sealed partial class HostList
     /// <summary>The indexes in the text at which used keys and values start.</summary>
     private readonly HashSet<int> _used = [];
     private readonly HashSet<Value> _usedWhole = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The texts that Ansible has marked as no template.</summary>
+    private readonly HashSet<Value> _unsafe = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<string, List<string>> _privateAddressVariables = [];
     private readonly Lazy<(Value, string)?> _oddItem;
-    private List<string>? _groups;
+    private HashSet<string>? _groups;
     private ILookup<string, (string Group, ScalarValue Host)>? _hosts;
     private SourceSpan? _redaction;
     private int _remainingSteps = 400 * Limits.Hosts;
@@ -33,7 +36,11 @@ internal sealed partial class HostList
     public HostList(SourceText source)
     {
         Source = source;
-        _root = source.Text.AsSpan().TrimStart().StartsWith('{') ? ConfigText.Read(source, _syntax) : null;
+        // Each value takes at least two characters.
+        IsTooLarge = source.Text.Length > 2 * Limits.HostListValues
+            && JsonParser.CountValues(source.Text) > Limits.HostListValues;
+        if (!IsTooLarge && source.Text.AsSpan().TrimStart().StartsWith('{'))
+            _root = ConfigText.Read(source, _syntax, maxJsonValues: Limits.HostListValues);
         // Ansible wraps all text from a cloud's API: variables, and also the names of hosts and groups.
         if (_root is not null && source.Text.Contains(UnsafeKey, StringComparison.Ordinal))
             _root = _root.Select(entry => Unwrap(entry.Value));
@@ -46,6 +53,9 @@ internal sealed partial class HostList
     }
 
     public SourceText Source { get; private set; }
+
+    /// <summary>Whether it has more than <see cref="Limits.HostListValues"/>. It isn't read then.</summary>
+    public bool IsTooLarge { get; }
 
     /// <summary>Records each encrypted variable that <see cref="Variable"/> reads.</summary>
     public EncryptedVariables Encrypted { get; }
@@ -83,7 +93,7 @@ internal sealed partial class HostList
     {
         foreach (var span in Encrypted.UsedSpans)
             Use(span);
-        Source = Source.WithText(Token().Replace(Source.Text, Mask));
+        Source = Source.WithText(IsTooLarge ? "" : Token().Replace(Source.Text, Mask));
 
         string Mask(Match token)
         {
@@ -110,7 +120,7 @@ internal sealed partial class HostList
                     map.Entries.Where(e => IsUsed(e.KeySpan)).Select(e => (e.Key, CopyUsed(e.Value) ?? Mask(e.Value)))
                 ),
                 ListValue list => JsonLines.List(list.Items.Select(CopyUsed).OfType<JsonNode>()),
-                ScalarValue scalar when IsUsed(scalar.Span) => scalar.Text,
+                ScalarValue scalar when IsUsed(scalar.Span) => CopyText(scalar),
                 _ => null,
             };
 
@@ -183,59 +193,18 @@ internal sealed partial class HostList
                 Use(address.Span);
     }
 
-    /// <summary>Whether a host's variable has the wanted value, or one in a list. Null means none.</summary>
-    /// <exception cref="HostListException">Only Ansible knows the variable's value.</exception>
-    public bool Meets(Entry host, YamlEntry condition)
-    {
-        var wanted = (condition.Value is YamlSequence list ? list.Items : [condition.Value]).OfType<YamlScalar>();
-        var value = Variable(host.Value, condition.Key.Text);
-        if (value is null)
-            return wanted.Any(word => word.IsNull);
-        if (value is not ScalarValue && wanted.All(word => word.IsNull) && DescribeUnknown(value) is null)
-            return false;
-        if ((DescribeUnknown(value) ?? (value is ScalarValue ? null : "is a list or a mapping")) is { } problem)
-            throw new HostListException(
-                condition.Key.Span,
-                $"`{condition.Key.Text.Truncate()}` of `{host.Key.Truncate()}` {problem}.",
-                "Give it a plain value in Ansible, or select these hosts by their group."
-            );
-        var scalar = (ScalarValue)value;
-        var isMet = wanted.Any(word => !word.IsNull && Matches(scalar, word));
-        // Another text can be a secret, and stays masked. The mask of a number is 0, which someone could want.
-        if (isMet || scalar.Kind != ScalarKind.String)
-            Use(scalar.Span);
-        return isMet;
-    }
-
-    /// <summary>Without quotes, <c>yes</c> and <c>True</c> also match the boolean that Ansible makes of them.</summary>
-    private static bool Matches(ScalarValue variable, YamlScalar wanted)
-    {
-        if (AreEqual(variable.Text, wanted.Text))
-            return true;
-        var (kind, text) = CoreSchema.Resolve(wanted);
-        var flag = kind == ScalarKind.Boolean ? text == "true" : CoreSchema.ReadOldBoolean(wanted);
-        return flag is not null && AreEqual(variable.Text, flag.Value ? "true" : "false");
-    }
-
-    /// <summary>Compares a variable with a value. Booleans have the spellings of Ansible's <c>bool</c>.</summary>
-    /// <remarks>In an INI file, <c>true</c> is a string, and <c>True</c> a boolean (ansible-core 2.14, 2.20).</remarks>
-    public static bool AreEqual(string variable, string wanted) =>
-        wanted switch
-        {
-            "true" => variable.ToLowerInvariant() is "true" or "yes" or "on" or "1",
-            "false" => variable.ToLowerInvariant() is "false" or "no" or "off" or "0",
-            _ => variable == wanted,
-        };
-
     /// <summary>Says why only Ansible knows a value, as the end of a sentence. Null for other values.</summary>
-    public static string? DescribeUnknown(Value value) =>
+    public string? DescribeUnknown(Value value) =>
         value switch
         {
             MapValue map when map["__ansible_vault"] is not null => "is encrypted with Ansible Vault",
-            ScalarValue text when Jinja().IsMatch(text.Text) =>
-                "is a template, which the export doesn't render",
+            ScalarValue text when IsTemplate(text) => "is a template, which the export doesn't render",
             _ => null,
         };
+
+    /// <summary>Whether Ansible would render a text. In other files, and in an unsafe text, braces are text.</summary>
+    public bool IsTemplate(ScalarValue text) =>
+        Jinja().IsMatch(text.Text) && _root!["_meta"] is not null && !_unsafe.Contains(text);
 
     /// <summary>The groups of an Ansible export that have hosts or children, in the order of the file.</summary>
     public IEnumerable<string> ListGroups() => Keys().Where(name => name is not ("_meta" or "all" or "ungrouped"));
@@ -316,14 +285,20 @@ internal sealed partial class HostList
         return value is ScalarValue { Kind: ScalarKind.Null } ? null : value;
     }
 
-    private static Value Unwrap(Value value) =>
+    private Value Unwrap(Value value) =>
         value switch
         {
-            MapValue { Entries: [{ Key: UnsafeKey, Value: var inner }] } => Unwrap(inner),
+            MapValue { Entries: [{ Key: UnsafeKey, Value: var inner }] } => MarkUnsafe(Unwrap(inner)),
             MapValue map => map.Select(entry => Unwrap(entry.Value)),
             ListValue list => list.With([.. list.Items.Select(Unwrap)]),
             _ => value,
         };
+
+    private Value MarkUnsafe(Value value)
+    {
+        _unsafe.UnionWith(value.Leaves());
+        return value;
+    }
 
     /// <exception cref="HostListException">A host is neither an address nor an object.</exception>
     private ImmutableArray<Entry> CheckHosts(MapValue hosts) =>
@@ -335,14 +310,19 @@ internal sealed partial class HostList
             )
             : hosts.Entries;
 
-    private static JsonNode? CopyWhole(Value value) =>
+    private JsonNode? CopyWhole(Value value) =>
         value switch
         {
             MapValue map => new JsonObject(map.Entries.Select(e => KeyValuePair.Create(e.Key, CopyWhole(e.Value)))),
-            ScalarValue { Kind: ScalarKind.String } text => text.Text,
+            ScalarValue { Kind: ScalarKind.String } text => CopyText(text),
             ScalarValue other => JsonNode.Parse(other.Text),
             _ => new JsonArray([.. value.ListItems<Value>().Select(CopyWhole)]),
         };
+
+    private JsonNode CopyText(ScalarValue text) =>
+        _unsafe.Contains(text) && Jinja().IsMatch(text.Text)
+            ? new JsonObject { [UnsafeKey] = text.Text }
+            : JsonValue.Create(text.Text);
 
     /// <summary>The hosts of a group and of its children, at any depth, or the host with this name.</summary>
     private List<ScalarValue> Members(string group, SourceSpan at)
@@ -362,7 +342,7 @@ internal sealed partial class HostList
                     waiting.Enqueue(child.Text);
         }
 
-        _remainingSteps -= hosts.Count + _groups.Count;
+        _remainingSteps -= hosts.Count + seen.Count;
         if (_remainingSteps <= 0)
             throw new HostListException(at, "The inventory selects too many groups.", "Use fewer groups.");
         return hosts;

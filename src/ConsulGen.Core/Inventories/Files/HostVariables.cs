@@ -7,8 +7,15 @@ namespace ConsulGen.Core.Inventories;
 internal sealed class HostVariables(HostList list)
 {
     private readonly HashSet<YamlScalar> _names = [];
-    private readonly HashSet<Value> _hosts = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Entry, AnsibleReferences> _hosts = [];
+    private readonly Dictionary<(Entry Host, string Name), (Value? Value, string? Problem)> _values = [];
     private readonly HashSet<string> _found = [];
+
+    /// <summary>The hosts whose variable only Ansible knows, with the position of the first one's.</summary>
+    private readonly Dictionary<(string Name, string Problem), (SourceSpan Span, HashSet<string> Hosts)> _unknown = [];
+
+    /// <summary>The characters that references have given on all hosts.</summary>
+    private long _characters;
 
     /// <summary>The places in the inventory that list a variable which no selected host has.</summary>
     public IEnumerable<YamlScalar> Missing => _names.Where(name => !_found.Contains(name.Text));
@@ -20,55 +27,74 @@ internal sealed class HostVariables(HostList list)
     public void UseAll()
     {
         foreach (var name in _names.Select(name => name.Text).Distinct())
-        {
-            foreach (var value in _hosts.Select(host => list.Variable(host, name)).OfType<Value>())
-            {
-                _found.Add(name);
-                if (FindUnknown(value) is null)
-                    list.UseWhole(value);
-            }
-        }
+            foreach (var host in _hosts.Keys)
+                if (Resolve(host, name) is not (null, null))
+                    _found.Add(name);
+    }
+
+    /// <summary>Reports each variable whose value only Ansible knows once, with all its hosts.</summary>
+    /// <returns>Whether there is one. Each of its uses would then be a finding too.</returns>
+    public bool ReportUnknown(FindingBag findings)
+    {
+        if (_characters > Limits.ExpandedText)
+            Limits.Report(
+                findings,
+                _names.First().Span,
+                $"{Limits.Count(Limits.ExpandedText)} characters after Ansible's references are replaced",
+                "List fewer variables, or use shorter ones."
+            );
+        foreach (var ((name, problem), (span, hosts)) in _unknown)
+            findings.Add(
+                HostsFrom.Rule,
+                span with { Source = list.Source },
+                $"`{name.Truncate()}` of {HostNames.Short(hosts.Order(NaturalOrder.Instance))} {problem}.",
+                "Give it a plain value in Ansible, or a reference such as `{{ NAME }}` to an unencrypted variable. Or "
+                    + "set it in the host's `vars` below `hosts`."
+            );
+        return _unknown.Count > 0;
     }
 
     /// <summary>Returns a host's <c>vars</c>. It lacks those that the host doesn't have.</summary>
     /// <param name="written">The <c>vars</c> that the inventory has for this host.</param>
-    public YamlMapping Read(
-        Entry host,
-        YamlScalar key,
-        HostsFromOptions options,
-        YamlNode? written,
-        FindingBag findings
-    )
+    public YamlMapping Read(Entry host, YamlScalar key, HostsFromOptions options, YamlNode? written)
     {
-        _hosts.Add(host.Value);
+        _hosts.GetOrAdd(host, _ => new AnsibleReferences(list, host));
         _names.UnionWith(options.Vars);
         var variables = new List<(string[] Path, Value Value)>();
         foreach (var name in options.Vars.Select(name => name.Text).Distinct())
         {
-            if (list.Variable(host.Value, name) is not { } value)
-                continue;
+            var (value, problem) = Resolve(host, name);
             var path = name.Split('.');
-            if (FindUnknown(value) is not { } problem)
+            if (value is not null)
                 variables.Add((path, value));
-            else if (path.Aggregate(written, (node, step) => (node as YamlMapping)?[step]) is null)
-                findings.Add(
-                    HostsFrom.Rule,
-                    value.Span with { Source = list.Source },
-                    $"{(HostList.DescribeUnknown(value) is null ? "A part of " : "")}`{name.Truncate()}` of "
-                        + $"`{key.Text}` {problem}.",
-                    "Give it a plain value where it comes from, or set it in the host's `vars` below `hosts`."
-                );
+            if (problem is null || path.Aggregate(written, (node, step) => (node as YamlMapping)?[step]) is not null)
+                continue;
+            var (_, hosts) = _unknown.GetOrAdd((name, problem), _ => (list.Variable(host.Value, name)!.Span, []));
+            hosts.Add(key.Text);
         }
 
         return Nest(variables, key.Span);
     }
 
-    /// <summary>Like <see cref="HostList.DescribeUnknown"/>, at any depth.</summary>
-    private static string? FindUnknown(Value value)
-    {
-        var inner = (value as MapValue)?.Entries.Select(entry => entry.Value) ?? value.ListItems<Value>();
-        return HostList.DescribeUnknown(value) ?? inner.Select(FindUnknown).FirstOrDefault(found => found is not null);
-    }
+    /// <returns>Both are null if the host lacks the variable.</returns>
+    private (Value? Value, string? Problem) Resolve(Entry host, string name) =>
+        _values.GetOrAdd((host, name), _ =>
+        {
+            var references = _hosts[host];
+            var before = references.Characters;
+            try
+            {
+                return (_characters > Limits.ExpandedText ? null : references.Read(name), null);
+            }
+            catch (UnknownValueException e)
+            {
+                return (null, e.Message);
+            }
+            finally
+            {
+                _characters += references.Characters - before;
+            }
+        });
 
     /// <summary>A name with dots, such as <c>placement.zone</c>, gives nested mappings.</summary>
     private YamlMapping Nest(IEnumerable<(string[] Path, Value Value)> variables, SourceSpan span)

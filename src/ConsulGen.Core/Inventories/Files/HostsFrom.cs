@@ -22,6 +22,7 @@ public sealed class HostsFrom
     private readonly ReferencedFiles _files;
     private readonly Dictionary<SourceText, HostList> _lists = [];
     private readonly Dictionary<HostList, HostVariables> _variables = [];
+    private readonly Dictionary<HostList, HostSelector> _selectors = [];
     private readonly Dictionary<HostList, List<(SourceSpan At, HostsFromOptions Options)>> _selections = [];
 
     /// <summary>The group of each host that the current datacenter has taken from a file.</summary>
@@ -33,6 +34,7 @@ public sealed class HostsFrom
     /// <summary>The new exports from Ansible, by the path of the file that they replace.</summary>
     private readonly Dictionary<string, SourceText> _exports = [];
     private YamlScalar? _ansibleInventory;
+    private HostDatacenters _datacenters = new();
     private FindingBag _findings = new();
     private int _remainingHosts = 4 * Limits.Hosts;
     private bool _isUnreadable;
@@ -71,6 +73,10 @@ public sealed class HostsFrom
         _remainingHosts = 4 * Limits.Hosts;
         var expanded = ExpandDatacenters(root);
         ReportMissingVariables();
+        foreach (var variables in _variables.Values)
+            _isUnreadable |= variables.ReportUnknown(findings);
+        // The agents of such hosts would conflict in each of their settings.
+        _isUnreadable |= _datacenters.ReportShared(root, findings);
         foreach (var (list, selections) in _selections)
             list.Encrypted.Report(selections, findings);
         var defaults = root.Entries.FirstOrDefault(entry => entry.Key.Text == Key);
@@ -111,9 +117,11 @@ public sealed class HostsFrom
     {
         var top = HostsFromOptions.None.Override(root);
         SelectTraits(root, top);
-        return ChangeBelow(root, "datacenters", (_, datacenter) =>
+        _datacenters = new HostDatacenters();
+        return ChangeBelow(root, "datacenters", (name, datacenter) =>
         {
             _taken.Clear();
+            _datacenters.Start(name.Text);
             var above = top.Override(datacenter);
             return Change(datacenter, (key, map) =>
                 Role.All.FirstOrDefault(role => role.Key == key.Text) is { } role
@@ -172,6 +180,8 @@ public sealed class HostsFrom
             {
                 hosts.Add(new(key, new YamlMapping(key.Span, [.. Read(list, host, key, options, written)])));
                 CheckRole(list, host, role, at);
+                if (role != Role.LoadBalancer && (written as YamlMapping)?["address"] is null)
+                    _datacenters.Add(host, options, at);
                 if (_traits.TryGetValue((list, host.Key), out var names))
                     traits[key.Text] = names;
             }
@@ -243,7 +253,14 @@ public sealed class HostsFrom
                 ExportPaths.Add(ReferencedFiles.Resolve(name.Text, name.Span));
             var list = _lists.GetOrAdd(file, _ => new HostList(file));
             _selections.GetOrAdd(list, _ => []).Add((at, options));
-            if (list.Redaction is { } redaction)
+            if (list.IsTooLarge)
+                Limits.Report(
+                    _findings,
+                    name.Span,
+                    $"{Limits.Count(Limits.HostListValues)} values in this list of hosts",
+                    "Export fewer hosts, or remove the variables that ConsulGen doesn't use, for example with `jq`."
+                );
+            else if (list.Redaction is { } redaction)
                 _findings.Add(
                     Rule,
                     redaction,
@@ -290,40 +307,13 @@ public sealed class HostsFrom
     {
         try
         {
-            List<Entry> hosts = (options["group"], options["output"]) switch
-            {
-                (null, null) => [.. list.FromMap(at)],
-                ({ } group, null) => [.. list.FromAnsible(group)],
-                (null, { } output) => [.. list.FromTerraform(output)],
-                _ => throw new HostListException(at, "`hosts_from` has both `group` and `output`.", "Remove one."),
-            };
-            foreach (var condition in options.Where.Values)
-                hosts = hosts.FindAll(host => Meets(list, host, condition));
-            return hosts;
+            return _selectors.GetOrAdd(list, _ => new HostSelector(list)).Select(options, at);
         }
         catch (HostListException e)
         {
             _findings.Add(Rule, e.Span, e.Message, e.Help);
             return null;
         }
-    }
-
-    /// <exception cref="HostListException">The host has an unknown role, and would silently get no agent.</exception>
-    private static bool Meets(HostList list, Entry host, YamlEntry condition)
-    {
-        if (list.Meets(host, condition))
-            return true;
-        var variable = RoleVariable.All.FirstOrDefault(known => known.Name == condition.Key.Text);
-        if (variable is null || list.Variable(host.Value, variable.Name) is not { } value)
-            return false;
-        if (variable.Parse(value) is null)
-            throw new HostListException(
-                condition.Key.Span,
-                $"`{variable.Name}` of `{host.Key.Truncate()}` is no known role.",
-                $"In Ansible, set it to `{variable.ServerValues[0]}` or `{variable.ClientValue}`."
-            );
-        list.Use(value.Span);
-        return false;
     }
 
     /// <summary>Like <see cref="Select"/>, for a group, which needs hosts. Empty after a finding.</summary>
@@ -392,7 +382,7 @@ public sealed class HostsFrom
             yield return Entry("ansible_name", new YamlScalar(key.Span, host.Key, plain: false));
         var writtenKeys = written as YamlMapping;
         var variables = _variables.GetOrAdd(list, _ => new HostVariables(list));
-        if (variables.Read(host, key, options, writtenKeys?["vars"], _findings) is { Entries.IsEmpty: false } vars)
+        if (variables.Read(host, key, options, writtenKeys?["vars"]) is { Entries.IsEmpty: false } vars)
             yield return Entry("vars", vars);
         var zoneVariable = writtenKeys?["zone"] is null ? options["zone"]?.Text : null;
         if (zoneVariable is not null && list.Variable(host.Value, zoneVariable) is { } zone)
@@ -410,7 +400,7 @@ public sealed class HostsFrom
         {
             if (value is ScalarValue { Kind: ScalarKind.String or ScalarKind.Integer } scalar && isValid(scalar.Text))
                 return new YamlScalar(list.Use(scalar.Span), scalar.Text, plain: false);
-            var problem = value is null ? "is missing" : HostList.DescribeUnknown(value) ?? $"is not a valid {what}";
+            var problem = value is null ? "is missing" : list.DescribeUnknown(value) ?? $"is not a valid {what}";
             var help = $"Choose another variable with `{what}` in `hosts_from`, or set the host's `{what}` in `hosts`.";
             _findings.Add(
                 Rule,

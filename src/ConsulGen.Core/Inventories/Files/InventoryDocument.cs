@@ -4,7 +4,7 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Core.Inventories;
 
 /// <summary>Combines the files of an inventory, its bases and its lists of hosts into one YAML tree.</summary>
-public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings)
+public sealed partial class InventoryDocument(ReferencedFiles files, FindingBag findings)
 {
     public const string Rule = "invalid-extends";
 
@@ -35,7 +35,9 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
     /// <returns>Null if a file can't be read, which the findings explain.</returns>
     public YamlMapping? Read(IReadOnlyList<SourceText> sources)
     {
-        var documents = sources.Select(source => (Source: source, Root: Parse(source))).ToList();
+        // In a directory, a file with only comments adds nothing.
+        var filled = sources.Where(source => !HasOnlyComments(source)).DefaultIfEmpty(sources[0]);
+        var documents = filled.Select(source => (Source: source, Root: Parse(source))).ToList();
         if (documents.Exists(document => document.Root is null))
             return null;
         foreach (var (source, document) in documents)
@@ -54,6 +56,8 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
             .Aggregate(overrides.ApplyToInventory);
         return _hostsFrom.Expand(overrides.ApplyRangeExceptions(root), findings);
     }
+
+    private static bool HasOnlyComments(SourceText source) => !LineWithContent().IsMatch(source.Text);
 
     private YamlMapping? Parse(SourceText source)
     {
@@ -98,7 +102,7 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
             return true;
         if (_bases.Count + chain.Length > MaxBases)
             return Refuse($"The inventory has more than {Limits.Count(MaxBases)} bases.", "Combine some of them.");
-        var root = Parse(source);
+        var root = HasOnlyComments(source) ? new YamlMapping(name.Span, []) : Parse(source);
         var isRead = root is not null && AddBases(root, chain.Add(source));
         // A base with a mistake is listed too, so that `lint --fix` can repair it.
         _bases.Add((source, root ?? new YamlMapping(name.Span, [])));
@@ -110,4 +114,7 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
             return false;
         }
     }
+
+    [GeneratedRegex(@"(?:^|\r)(?!(?:---|\.\.\.)[ \t]*(?:#|\r|$))[ \t]*[^\s#]", RegexOptions.Multiline)]
+    private static partial Regex LineWithContent();
 }

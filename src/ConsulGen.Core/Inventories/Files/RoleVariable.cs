@@ -24,8 +24,8 @@ internal sealed record RoleVariable(string Name, ImmutableArray<string> ServerVa
     {
         if (value is not ScalarValue { Text: var text })
             return null;
-        if (ServerValues.Any(word => HostList.AreEqual(text, word)))
+        if (ServerValues.Any(word => HostSelector.AreEqual(text, word)))
             return Role.Server;
-        return HostList.AreEqual(text, ClientValue) ? Role.Client : null;
+        return HostSelector.AreEqual(text, ClientValue) ? Role.Client : null;
     }
 }

@@ -67,7 +67,7 @@ internal sealed class YamlOverride(FindingBag findings)
     /// Adds a key that says whether <c>allow</c> or <c>deny</c> comes first. It is inherited like any other key, so the
     /// nearest level decides.
     /// </summary>
-    private static YamlMapping AddAccessOrder(YamlMapping directives)
+    internal static YamlMapping AddAccessOrder(YamlMapping directives)
     {
         var entries = directives
             .Entries.Select(e => e.Value is YamlMapping listener ? e with { Value = AddAccessOrder(listener) } : e)
@@ -184,8 +184,13 @@ internal sealed class YamlOverride(FindingBag findings)
 
     private YamlEntry Apply(YamlEntry lower, YamlEntry upper, Section section, LevelKey? setting)
     {
-        if (AsMapping(lower.Value) is { } first && AsMapping(upper.Value) is { } second)
-            return upper with { Value = Apply(first, second, section) };
+        var (first, second) = (AsMapping(lower.Value), AsMapping(upper.Value));
+        if (first is not null && second is not null)
+            return new YamlEntry(KeepBelow(lower.Key.Overrides), Apply(first, second, section));
+        var canBothBeMappings = (first is not null || IsVariable(lower.Value))
+            && (second is not null || IsVariable(upper.Value));
+        if (canBothBeMappings && section == Section.Setting)
+            return upper with { Key = KeepBelow(lower.Key.Overrides.Add(lower)) };
         if (upper.Value is not YamlSequence added)
             return upper;
         if (!upper.Key.Adds)
@@ -198,7 +203,14 @@ internal sealed class YamlOverride(FindingBag findings)
             new YamlSequence(added.Span, [.. ListAdditions.Items(lower.Value) ?? [], .. added.Items])
         );
 
-        YamlMapping? AsMapping(YamlNode node) => (setting?.Expand(node) ?? node) as YamlMapping;
+        YamlMapping? AsMapping(YamlNode node) =>
+            IsVariable(node) ? null : (setting?.Expand(node) ?? node) as YamlMapping;
+
+        YamlScalar KeepBelow(ImmutableArray<YamlEntry> earlier) =>
+            earlier.IsEmpty ? upper.Key : new(upper.Key.Span, upper.Key.Text, plain: false) { Overrides = earlier };
+
+        static bool IsVariable(YamlNode node) =>
+            node is YamlScalar word && PlaceholderSyntax.IsVariableOrItem(word.Text);
     }
 
     private static Section SectionOf(Section parent, string key) =>

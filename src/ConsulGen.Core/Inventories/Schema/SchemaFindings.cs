@@ -14,15 +14,13 @@ internal sealed class SchemaFindings(JsonSchema root, YamlJsonReader reader, Fin
     /// <summary>How the schema begins a list of allowed words.</summary>
     private const string Several = "one of ";
 
+    /// <summary>The errors about single values, without those that only group others.</summary>
+    public static IEnumerable<ValidationError> Flatten(IEnumerable<ValidationError> errors) =>
+        errors.SelectMany(error => FindInnerErrors(error) is { } inner ? Flatten(inner) : [error]);
+
+    /// <param name="error">One of <see cref="Flatten"/>.</param>
     public void Report(ValidationError error)
     {
-        if (FindInnerErrors(error) is { } inner)
-        {
-            foreach (var child in inner)
-                Report(child);
-            return;
-        }
-
         var schema = error.Schema.ActualSchema;
         var node = reader.NodeAt(error.LineNumber);
         switch (error.Kind)

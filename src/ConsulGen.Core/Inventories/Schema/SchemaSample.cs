@@ -17,6 +17,14 @@ internal sealed class SchemaSample
 
     public static YamlNode Create(YamlNode root, JsonSchema schema) => new SchemaSample().Shorten(root, schema);
 
+    /// <summary>A text that is the same for two nodes only if the schema can't tell them apart.</summary>
+    public static string DescribeShape(YamlNode node, JsonSchema schema)
+    {
+        var sample = new SchemaSample();
+        sample.Shorten(node, schema);
+        return sample._shape.ToString();
+    }
+
     /// <param name="schema">Null if it isn't known. The node then stays whole.</param>
     private YamlNode Shorten(YamlNode node, JsonSchema? schema)
     {
@@ -28,7 +36,7 @@ internal sealed class SchemaSample
                 return ShortenSequence(sequence, schema?.Item?.ActualSchema);
             default:
                 var (kind, text) = CoreSchema.Resolve((YamlScalar)node);
-                _shape.Append((int)kind);
+                _shape.Append(PlaceholderSyntax.IsVariableOrItem(text) ? -1 : (int)kind);
                 AddText(schema is null || ReadsValue(schema, kind) ? text : "");
                 return node;
         }

@@ -12,10 +12,14 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
     private readonly List<YamlNode> _nodes = [];
     private readonly Dictionary<YamlNode, YamlScalar> _keys = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<YamlNode, YamlMapping> _mappings = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<YamlNode, YamlSequence> _lists = new(ReferenceEqualityComparer.Instance);
+    private readonly bool _isExpanded;
     private readonly IEnumerator<(JsonToken Token, object? Value, YamlNode Node)> _tokens;
 
-    public YamlJsonReader(YamlNode root)
+    /// <param name="isExpanded">Whether <c>${</c> is text, which the schema must not take for a placeholder.</param>
+    public YamlJsonReader(YamlNode root, bool isExpanded)
     {
+        _isExpanded = isExpanded;
         _tokens = Tokens(root).GetEnumerator();
         DateParseHandling = DateParseHandling.None;
         MaxDepth = null;
@@ -35,6 +39,14 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
 
     /// <summary>The first mapping with this key. The parts of a range share their keys.</summary>
     public YamlMapping? MappingOf(YamlNode key) => _mappings.GetValueOrDefault(key);
+
+    /// <summary>The keys that lead from the root to a value. Lists add none.</summary>
+    public ImmutableArray<string> PathOf(YamlNode node)
+    {
+        if (_lists.TryGetValue(node, out var list))
+            return PathOf(list);
+        return KeyOf(node) is { } key ? PathOf(MappingOf(key)!).Add(key.Text) : [];
+    }
 
     public override bool Read()
     {
@@ -56,8 +68,12 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
             case YamlSequence sequence:
                 yield return (JsonToken.StartArray, null, node);
                 foreach (var item in sequence.Items)
+                {
+                    _lists[item] = sequence;
                     foreach (var token in Tokens(item))
                         yield return token;
+                }
+
                 yield return (JsonToken.EndArray, null, node);
                 break;
             case YamlMapping mapping:
@@ -76,7 +92,7 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
         }
     }
 
-    private static (JsonToken Token, object? Value, YamlNode Node) Token(YamlScalar scalar)
+    private (JsonToken Token, object? Value, YamlNode Node) Token(YamlScalar scalar)
     {
         var (kind, text) = CoreSchema.Resolve(scalar);
         return kind switch
@@ -85,7 +101,7 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
             ScalarKind.Boolean => (JsonToken.Boolean, text == "true", scalar),
             ScalarKind.Integer => (JsonToken.Integer, long.Parse(text, CultureInfo.InvariantCulture), scalar),
             ScalarKind.Float => (JsonToken.Float, double.Parse(text, CultureInfo.InvariantCulture), scalar),
-            _ => (JsonToken.String, text, scalar),
+            _ => (JsonToken.String, _isExpanded ? text.Replace("${", "$(", StringComparison.Ordinal) : text, scalar),
         };
     }
 }

@@ -20,7 +20,7 @@ internal sealed class AppReader(FindingBag findings)
     {
         if (declared.IsEmpty)
             return [];
-        var apps = Merge.Prune(placeholders.Expand(declared)).Entries.Select(Read).OfType<App>();
+        var apps = Merge.Prune(placeholders.Expand(declared, "apps")).Entries.Select(Read).OfType<App>();
         return [.. apps.Select(app => _templates.AddTo(app, placeholders))];
     }
 

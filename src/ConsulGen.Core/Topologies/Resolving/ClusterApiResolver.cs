@@ -9,11 +9,10 @@ namespace ConsulGen.Core.Topologies;
 /// Resolves what is written to the running cluster over its API: configuration entries, keys, prepared queries,
 /// and services on machines without an agent.
 /// </summary>
-internal sealed class ClusterApiResolver(HostReferences others, FindingBag findings)
+internal sealed class ClusterApiResolver(HostReferences others, Expansion expansion)
 {
     private readonly Dictionary<Level, EffectiveLevel> _levels = new(ReferenceEqualityComparer.Instance);
-    private readonly ExpansionLimit _expansionLimit = new(Limits.ExpandedText, findings);
-    private readonly ExpandedTypes _types = new(findings);
+    private readonly FindingBag _findings = expansion.Findings;
 
     public ImmutableArray<ConfigEntry> Entries(Inventory inventory) =>
         [
@@ -23,22 +22,22 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
 
     private IEnumerable<ConfigEntry> Entries(ImmutableArray<MapValue> written, Level level, string? datacenter) =>
         from entry in written
-        let expanded = AmbiguousValues.ReportExpanded(PlaceholdersOf(level).Expand(entry), findings)
+        let expanded = PlaceholdersOf(level).Expand(entry, "config_entries")
         let body = EntryKeys.Instance.SpellForApi(RejectSecrets(Merge.Prune(expanded)))
         where !body.IsEmpty
         select new ConfigEntry(EntryKeys.Text(body, "kind"), EntryKeys.Text(body, "name"), body, datacenter);
 
     public IEnumerable<KvPair> Keys(DatacenterEntry datacenter, ReferencedFiles files) =>
-        new KvReader(files, findings).Read(datacenter.Name, Expand(datacenter, datacenter.Kv));
+        new KvReader(files, _findings).Read(datacenter.Name, Expand(datacenter, datacenter.Kv, "kv"));
 
     public IEnumerable<PreparedQuery> Queries(DatacenterEntry datacenter)
     {
-        var queries = AmbiguousValues.ReportExpanded(Expand(datacenter, datacenter.PreparedQueries), findings);
+        var queries = Expand(datacenter, datacenter.PreparedQueries, "prepared_queries");
         foreach (var (name, span, value) in queries.Entries)
         {
             var query = value as MapValue;
             if (!IsQueryName(name, isTemplate: query?["template"] is MapValue))
-                findings.Add(
+                _findings.Add(
                     "invalid-name",
                     span,
                     $"`{name.Truncate()}` can't be the name of a prepared query.",
@@ -47,10 +46,15 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             else if (query is null)
                 continue;
             else if (query["service"] is not ScalarValue { Text.Length: > 0 })
-                findings.Add("missing-key", span, $"The query `{name}` has no `service`.", "Name the service to find.");
+                _findings.Add(
+                    "missing-key",
+                    span,
+                    $"The query `{name}` has no `service`.",
+                    "Name the service to find."
+                );
             // This finds `targets` beside another key. The keys are sorted, so `targets` is the last one.
             else if (query.Map("failover").Entries is [_, .., { Key: "targets" } targets])
-                findings.Add(
+                _findings.Add(
                     "value-not-allowed",
                     targets.KeySpan,
                     "Consul rejects a query that has `targets` together with `datacenters` or `nearest_n`.",
@@ -69,11 +73,11 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
         return NamePatterns.IsNode(fullName) && !name.Any(char.IsAsciiLetterUpper);
     }
 
-    private MapValue Expand(DatacenterEntry datacenter, MapValue map) =>
-        map.IsEmpty ? map : Merge.Prune(PlaceholdersOf(datacenter.Level!).Expand(map));
+    private MapValue Expand(DatacenterEntry datacenter, MapValue map, string key) =>
+        map.IsEmpty ? map : Merge.Prune(PlaceholdersOf(datacenter.Level!).Expand(map, key));
 
     private Placeholders PlaceholdersOf(Level level, HostFacts? facts = null) =>
-        new(facts, EffectiveLevel.Resolve(level, _levels).Vars, _expansionLimit, findings) { HostReferences = others };
+        new(facts, EffectiveLevel.Resolve(level, _levels).Vars, others, expansion);
 
     public ImmutableArray<ExternalService> Services(
         string inventory,
@@ -106,10 +110,10 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             index
         );
         var placeholders = PlaceholdersOf(machine.Level, facts);
-        facts.Address = placeholders.Expand(address).Text;
+        facts.Address = placeholders.Expand(address, "address").Text;
         if (!Address.IsValid(facts.Address))
         {
-            findings.Add(
+            _findings.Add(
                 "invalid-address",
                 address.Span,
                 $"`{facts.Address.Truncate()}` is not an IP address or DNS name.",
@@ -118,9 +122,10 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             yield break;
         }
 
-        if (agents.FirstOrDefault(a => a.Name == placeholders.Expand(name).Text) is not { } agent)
+        name = placeholders.Expand(name, "external_services", machine.Name, "registered_by");
+        if (agents.FirstOrDefault(a => a.Name == name.Text) is not { } agent)
         {
-            findings.Add(
+            _findings.Add(
                 "undefined-agent",
                 name.Span,
                 $"The services of {machine.Name} won't be registered, because `registered_by` is "
@@ -140,7 +145,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             if (definition.Text("id") is { } id && NamePatterns.IsNode(id))
                 yield return new ExternalService(machine.Name, facts.Address, agent, new Service(id, definition));
             else
-                findings.Add(
+                _findings.Add(
                     "invalid-name",
                     definition["id"] is { Span.Exists: true } own ? own.Span : keySpan,
                     $"`{(definition.Text("id") ?? "").Truncate()}` can't be the ID of an external service.",
@@ -160,7 +165,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             if (entry.Value is not MapValue written)
                 continue;
             if (written.Find("managed") is { } managed)
-                findings.Add(
+                _findings.Add(
                     "value-not-allowed",
                     managed.KeySpan,
                     "An external service has no file that another tool could install.",
@@ -169,8 +174,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             // Several machines can have the same service, but each agent needs unique IDs.
             var id = $"{machine.Name}-{entry.Key}";
             var defaults = MapValue.Derived(("address", address), ("id", id), ("name", entry.Key));
-            var instances = new List<Service>();
-            new DeclaredService(entry, written, defaults).AddInstances(instances, placeholders, _types, findings);
+            var instances = new DeclaredService(entry, written, defaults).ListInstances(placeholders);
             foreach (var instance in instances.OrderBy(instance => instance.Id, StringComparer.Ordinal))
                 yield return (entry.KeySpan, instance);
         }
@@ -181,7 +185,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
     {
         if (!map.HoldsSecret)
             return map;
-        findings.Add(
+        _findings.Add(
             "value-not-allowed",
             SecretIn(map),
             "A secret is not allowed in this setting, because it would be in plain text in the generated files.",

@@ -12,7 +12,7 @@ internal sealed class CustomFileReader(FindingBag findings)
     /// <param name="declared">The host's block, after inheritance.</param>
     public ImmutableArray<CustomFile> ReadHostFiles(MapValue declared, Placeholders placeholders)
     {
-        var own = declared.IsEmpty ? [] : Merge.Prune(placeholders.Expand(declared)).Entries;
+        var own = declared.IsEmpty ? [] : Merge.Prune(placeholders.Expand(declared, "files")).Entries;
         if (own.IsEmpty)
             return [];
         var facts = placeholders.All();

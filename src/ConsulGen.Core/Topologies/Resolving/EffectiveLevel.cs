@@ -16,6 +16,9 @@ internal sealed class EffectiveLevel(MapValue settings)
     /// <summary>By <see cref="LevelKey"/>.</summary>
     public MapValue Settings { get; } = settings;
 
+    /// <summary>The characters of the variables that <see cref="HostLevels"/> has inserted.</summary>
+    public long InsertedCharacters { get; init; }
+
     public MapValue Consul { get; } = settings.Map("consul");
 
     /// <summary>With the settings that the presets of apps need from the newest Consul.</summary>
@@ -114,8 +117,8 @@ internal sealed class EffectiveLevel(MapValue settings)
     /// <param name="sets">The inventory's port sets.</param>
     /// <param name="placeholders">The host's.</param>
     public Value? PortOf(string name, MapValue sets, Placeholders placeholders) =>
-        (PortSet is { Kind: ScalarKind.String } set ? sets.Map(placeholders.Expand(set).Text)[name] : null)
-        ?? placeholders.Expand(Ports).Map("ports")[name];
+        (PortSet is { Kind: ScalarKind.String } set ? sets.Map(placeholders.Expand(set, "port_set").Text)[name] : null)
+        ?? placeholders.Expand(Ports, "agent").Map("ports")[name];
 
     /// <summary>The agent's <c>ports</c>, which can be a single placeholder.</summary>
     public MapValue Ports => Agent.Find("ports") is { } ports ? MapValue.Sorted([ports], Agent.Origin) : MapValue.Empty;
@@ -128,6 +131,6 @@ internal sealed class EffectiveLevel(MapValue settings)
         var parent = level.Parent is null ? Empty : Resolve(level.Parent, known);
         return known[level] = level.Settings.IsEmpty
             ? parent
-            : new EffectiveLevel(Merge.Maps(parent.Settings, level.Settings));
+            : new EffectiveLevel((MapValue)Merge.Unexpanded("", parent.Settings, level.Settings));
     }
 }

@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
@@ -49,6 +50,10 @@ internal sealed class EnvoyProxies
             return agent;
         }
 
+        // These become arguments in the proxy's unit.
+        foreach (var service in services.Where(HasOwnProxy))
+            foreach (var name in new[] { service["id"], service["name"] }.OfType<ScalarValue>())
+                new ValueReader(findings).CheckCharacters(name.Text, name.Span.Exists ? name.Span : span, default);
         var proxies = new EnvoyProxies(agent, services, entries);
         agent = agent.WithDefinitions(proxies.AssignSidecarPort).WithDefinitions(proxies.AddAppAndChecks);
         var apps = proxies._apps;

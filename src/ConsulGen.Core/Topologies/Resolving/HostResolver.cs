@@ -14,7 +14,6 @@ internal sealed class HostResolver
     private readonly Inventory _inventory;
     private readonly Monitoring? _monitoring;
     private readonly InstallReader _installs;
-    private readonly ExpandedTypes _types;
     private readonly HostTasksReader _hostTasks;
     private readonly SiteReader _sites;
     private readonly AppReader _apps;
@@ -22,8 +21,7 @@ internal sealed class HostResolver
     private readonly HostSecrets _secrets;
     private readonly SecurityResolver _security;
     private readonly AgentTokens _tokens = new();
-    private readonly ExpansionLimit _limit;
-    private readonly Dictionary<Level, EffectiveLevel> _levels = new(ReferenceEqualityComparer.Instance);
+    private readonly HostLevels _levels;
     private readonly Dictionary<MapValue, ConsulInstall> _knownInstalls = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<
         (bool IsServer, ConsulVersion Version, MapValue Declared, MapValue Set, int Offset),
@@ -37,30 +35,29 @@ internal sealed class HostResolver
     );
     private readonly Dictionary<MapValue, DeclaredServices> _services = new(ReferenceEqualityComparer.Instance);
 
-    /// <param name="share">The number of threads that share the <see cref="ExpansionLimit"/>.</param>
-    public HostResolver(Inventory inventory, Monitoring? monitoring, int share)
+    public HostResolver(Inventory inventory, Monitoring? monitoring)
     {
-        _limit = new ExpansionLimit(Limits.ExpandedText / share, Findings);
+        Expansion = new Expansion(Findings);
+        _levels = new HostLevels(Expansion);
         _inventory = inventory;
         LeftOutFiles = OptionalTemplates.ReadLeftOut(inventory.Templates);
         _monitoring = monitoring;
         HostReferences = new HostReferences(inventory, AddressOf);
         _installs = new InstallReader(Findings);
-        _types = new ExpandedTypes(Findings);
         _hostTasks = new HostTasksReader(Findings);
         _sites = new SiteReader(Findings);
         _apps = new AppReader(Findings);
         _files = new CustomFileReader(Findings);
         _secrets = new HostSecrets(inventory.Secrets, Findings);
         WanMembers = new WanMembers(inventory, (datacenter, host, index) =>
-            EffectiveLevel
-                .Resolve(host.Level, _levels)
-                .PortOf("serf_wan", inventory.PortSets, PlaceholdersOf(datacenter, host, index))
+            _levels.Resolve(host.Level).PortOf("serf_wan", inventory.PortSets, PlaceholdersOf(datacenter, host, index))
         );
         _security = new SecurityResolver(inventory, WanMembers.PrimaryOf, TlsBalancerAddresses, HasAutoClients);
     }
 
     public FindingBag Findings { get; } = new();
+
+    public Expansion Expansion { get; }
 
     public HostReferences HostReferences { get; }
 
@@ -106,35 +103,40 @@ internal sealed class HostResolver
 
         public HostSources Sources =>
             new(
-                ExpandIfSet(Host.WanAddress),
-                ExpandIfSet(Level.Zone),
-                ExpandIfSet(Level.Managed),
-                ExpandIfSet(Level.PortOffset),
-                ExpandIfSet(Level.PortSet),
-                ExpandIfSet(Level.Software)
-            );
+                ExpandIfSet(Host.WanAddress, "wan_address"),
+                ExpandIfSet(Level.Zone, "zone"),
+                ExpandIfSet(Level.Managed, "managed"),
+                ExpandIfSet(Level.PortOffset, "port_offset"),
+                ExpandIfSet(Level.PortSet, "port_set"),
+                ExpandIfSet(Level.Software, "software")
+            )
+            {
+                Entry = Host,
+            };
 
-        private ScalarValue? ExpandIfSet(ScalarValue? value) =>
-            value is null or { Kind: ScalarKind.Null } ? null : Placeholders.Expand(value);
+        private ScalarValue? ExpandIfSet(ScalarValue? value, string key) =>
+            value is null or { Kind: ScalarKind.Null } ? null : Placeholders.Expand(value, key);
     }
 
     public Draft CreateDraft(DatacenterEntry datacenter, HostEntry host, int index)
     {
-        var level = EffectiveLevel.Resolve(host.Level, _levels);
-        var facts = new HostFacts(_inventory.Name, datacenter.Name, host, index) { Zone = Text(level.Zone) };
-        var placeholders = new Placeholders(facts, level.Vars, _limit, Findings);
+        var level = _levels.Resolve(host.Level);
+        if (level.InsertedCharacters > 0)
+            Expansion.Limit.TryAdd(host.Span, level.InsertedCharacters);
+        var facts = CreateFacts(datacenter, host, index, level);
+        var placeholders = new Placeholders(facts, level.Vars, HostReferences, Expansion);
         var address = host.Pool is null ? ReadAddress(host.Address, "address", placeholders) : Pool.Address;
-        placeholders.HostReferences = HostReferences;
         if (address.Length > 0)
             facts.Address = address;
         else if (host.Address is not null)
             facts.Address = "";
-        facts.Zone = level.Zone is { } zone ? Text(placeholders.Expand(zone)) : null;
+        facts.Zone = level.Zone is { } zone ? Text(placeholders.Expand(zone, "zone")) : null;
+        ReportMissingVariables(level, host, placeholders);
 
         var draft = new Draft(datacenter, host, level, placeholders, address, ReadPortSet(level, placeholders));
         if (host.Pool is not null)
         {
-            var block = Merge.Prune(placeholders.Expand(host.Pool));
+            var block = Merge.Prune(placeholders.Expand(host.Pool, "pool"));
             var pool = HostSettingsReader.ReadPool(host.Name, block, datacenter.Networks);
             if (host.Role == Role.Server && Uri.TryCreate(_inventory.Deploy.Api, UriKind.Absolute, out var api))
                 pool = pool with { Api = api.Host is "" ? null : api };
@@ -144,8 +146,25 @@ internal sealed class HostResolver
         }
 
         return host.Role == Role.LoadBalancer
-            ? draft with { Expanded = Expand(level.Agent, placeholders) }
+            ? draft with { Expanded = placeholders.Expand(level.Agent, "agent") }
             : AddServices(AddAgent(draft));
+    }
+
+    private HostFacts CreateFacts(DatacenterEntry datacenter, HostEntry host, int index, EffectiveLevel level) =>
+        new(_inventory.Name, datacenter.Name, host, index)
+        {
+            Zone = Text(level.Zone),
+            AnsibleName = level.Settings["ansible_name"] as ScalarValue,
+        };
+
+    /// <summary>Reports whole settings that are still placeholders. Their readers would skip them.</summary>
+    private static void ReportMissingVariables(EffectiveLevel level, HostEntry host, Placeholders placeholders)
+    {
+        var kind = host.Role == Role.LoadBalancer ? HostKinds.LoadBalancers : HostKinds.Agents;
+        foreach (var (key, _, value) in level.Settings.Entries)
+            if ((PendingMerge.HasUnknownShape(value) || key == "listeners")
+                && ((LevelKey.Find(key)!.UsedBy ?? kind) & kind) != 0)
+                placeholders.ExpandValue(value, key);
     }
 
     private Draft AddAgent(Draft draft)
@@ -153,7 +172,7 @@ internal sealed class HostResolver
         var (datacenter, host, level, placeholders, address, portSet) = draft;
         var install = Install(level, placeholders);
         var isServer = host.Role == Role.Server;
-        var blocks = level.Security.Select(placeholders.Expand);
+        var blocks = level.Security.Select((key, block) => placeholders.Expand(block, key));
         if (host.Pool is not null && !isServer)
             blocks = blocks with { Tls = Tls.AddPoolDefaults(blocks.Tls) };
         // A client gets the web UI only if its role, its group or the host itself sets `ui`.
@@ -161,15 +180,14 @@ internal sealed class HostResolver
             blocks = blocks with { Ui = null };
         var hasPresets = !blocks.AreUnset || level.SiteWithUi is not null;
         var declared = hasPresets ? ApplyPresets(draft, blocks, install) : level.GetAgent(install.Version);
-        placeholders.HasExpandedCollection = false;
-        var agent = Expand(declared, placeholders);
+        var agent = placeholders.Expand(declared, "agent");
         // If a placeholder stood for a whole list or map, keep the expanded settings as the declared ones. Otherwise,
         // rules couldn't find a position for the values inside.
-        if (placeholders.HasExpandedCollection)
+        if (!Placeholders.HaveSameShape(declared, agent))
             declared = agent;
         var ports = PortsOf(isServer, install.Version, agent.Map("ports"), portSet, draft.Offset);
         var wan = ReadAddress(host.WanAddress, "wan_address", placeholders);
-        var id = host.NodeId is { Kind: not ScalarKind.Null } written ? placeholders.Expand(written) : null;
+        var id = host.NodeId is { Kind: not ScalarKind.Null } written ? placeholders.Expand(written, "node_id") : null;
         var wanAddress = wan.Length > 0 ? wan : null;
         if (wanAddress is null && AdvertisedAddress.FindWanIn(agent) is { } advertised && advertised != address)
             wanAddress = advertised;
@@ -208,7 +226,7 @@ internal sealed class HostResolver
         var (datacenter, host, level, placeholders, address, portSet) = draft;
         var ports = blocks.Tls is null
             ? MapValue.Empty
-            : Merge.Maps(Expand(level.Ports, placeholders).Map("ports"), portSet);
+            : Merge.Maps(placeholders.Expand(level.Ports, "agent").Map("ports"), portSet);
         var security = new HostSecurity(
             host.Role == Role.Server,
             install.Version,
@@ -217,14 +235,15 @@ internal sealed class HostResolver
             ports.Number("grpc_tls"),
             Pool.BecomesIP(address),
             Address.IsLoopback(address),
-            ExpandText(level.Agent["client_addr"]) ?? "",
-            ExpandText(AclSettings.PrimaryIn(level.Agent)),
+            ExpandText(level.Agent["client_addr"], "client_addr") ?? "",
+            ExpandText(AclSettings.PrimaryIn(level.Agent), "primary_datacenter"),
             IsScrapedOverNetwork(draft) ? _inventory.Prometheus : null
         );
         var declared = level.GetAgent(install.Version);
         return _security.ApplyPresets(declared, blocks, level.SiteWithUi, datacenter, security);
 
-        string? ExpandText(Value? value) => value is ScalarValue scalar ? Text(placeholders.Expand(scalar)) : null;
+        string? ExpandText(Value? value, string key) =>
+            value is null ? null : Text(placeholders.ExpandValue(value, "agent", key) as ScalarValue);
     }
 
     private bool IsScrapedOverNetwork(Draft draft) =>
@@ -235,12 +254,9 @@ internal sealed class HostResolver
     private Draft AddServices(Draft draft)
     {
         var ofLevel = _services.GetOrAdd(draft.Level.Services, services => new DeclaredServices(services));
-        var (instances, declared) = ofLevel.Read(draft.Placeholders, _types, Findings);
+        var (instances, declared) = ofLevel.Read(draft.Placeholders);
         return draft with { Services = instances, DeclaredServices = declared };
     }
-
-    private MapValue Expand(MapValue declared, Placeholders placeholders) =>
-        _types.Fit(declared, placeholders.Expand(declared), "");
 
     /// <summary>Whether the port is set for the host or its group, and not for its whole datacenter.</summary>
     public bool HasOwnPort(Draft draft, string name)
@@ -250,7 +266,7 @@ internal sealed class HostResolver
             return false;
         if (draft.Datacenter.Level is not { } level)
             return true;
-        var datacenter = EffectiveLevel.Resolve(level, _levels);
+        var datacenter = _levels.Resolve(level);
         return ownPort.Span != datacenter.PortOf(name, _inventory.PortSets, draft.Placeholders)?.Span;
     }
 
@@ -324,7 +340,7 @@ internal sealed class HostResolver
             LeftOutFiles = LeftOutFiles,
             Pool = draft.Pool,
             Firewall = Firewall(draft),
-            UnenforcedAllow = draft.Placeholders.Expand(draft.Level.UnenforcedAllow),
+            UnenforcedAllow = draft.Placeholders.Expand(draft.Level.UnenforcedAllow, "firewall", "allow"),
             Site = Site(draft),
             // Without variables, avoid a function that would keep each host's placeholders in memory.
             Vars = draft.Level.Vars.IsEmpty ? () => MapValue.Empty : draft.Placeholders.Vars,
@@ -372,7 +388,7 @@ internal sealed class HostResolver
         [
             .. from host in datacenter.Hosts
             where host.Role == Role.LoadBalancer
-            let level = EffectiveLevel.Resolve(host.Level, _levels)
+            let level = _levels.Resolve(host.Level)
             where level.Settings[Topologies.Site.Key] is MapValue
             select level,
         ];
@@ -381,7 +397,7 @@ internal sealed class HostResolver
         balancer.Listeners[role.Key].ListItems<ScalarValue>().Any(listener => listener.Text is "http" or "https");
 
     private ConsulInstall Install(EffectiveLevel level, Placeholders placeholders) =>
-        placeholders.Read(level.Consul, _knownInstalls, block => _installs.Read(level.Consul, block));
+        placeholders.Read(level.Consul, "consul", _knownInstalls, _installs.Read);
 
     private Ports PortsOf(bool server, ConsulVersion version, MapValue declared, MapValue set, int offset)
     {
@@ -393,16 +409,15 @@ internal sealed class HostResolver
     {
         if (value is null or { Kind: ScalarKind.Null })
             return "";
-        var expanded = placeholders.Expand(value);
-        // A placeholder without a value is reported already.
-        if (value.HasPlaceholders && ReferenceEquals(expanded, value))
+        var expanded = key == "address" ? placeholders.ExpandAddress(value) : placeholders.Expand(value, key);
+        if (expanded.Kind == ScalarKind.Null || placeholders.HasFailed(expanded))
             return "";
         var text = expanded.Text;
         if (Address.IsValid(text))
             return Address.Canonical(text);
         Findings.Add(
             "invalid-address",
-            value.Span,
+            expanded.Span,
             $"`{text.Truncate()}` is not an IP address or DNS name.",
             SuggestAddress(key, text),
             shared: key
@@ -424,25 +439,25 @@ internal sealed class HostResolver
         {
             if (host.Role != Role.LoadBalancer)
                 continue;
-            var level = EffectiveLevel.Resolve(host.Level, _levels);
+            var level = _levels.Resolve(host.Level);
             var listeners = level.Listeners["clients"].ListItems<ScalarValue>();
             if (!listeners.Any(listener => listener.Text is "https" or "grpc" or "grpc_tls"))
                 continue;
-            addresses.Add(AddressOf(datacenter, host, index, host.Address));
-            addresses.Add(AddressOf(datacenter, host, index, level.Vip));
+            addresses.Add(AddressOf(datacenter, host, index));
+            addresses.Add(AddressOf(datacenter, host, index, level.Vip, "vip"));
         }
 
         return [.. addresses.Where(address => address.Length > 0).Distinct()];
     }
 
     private string AddressOf(DatacenterEntry datacenter, HostEntry host, int index) =>
-        AddressOf(datacenter, host, index, host.Address);
+        AddressOf(datacenter, host, index, host.Address, "address");
 
-    private string AddressOf(DatacenterEntry datacenter, HostEntry host, int index, ScalarValue? written)
+    private string AddressOf(DatacenterEntry datacenter, HostEntry host, int index, ScalarValue? written, string key)
     {
         if (written is null or { Kind: ScalarKind.Null })
             return "";
-        var text = PlaceholdersOf(datacenter, host, index).Expand(written).Text;
+        var text = PlaceholdersOf(datacenter, host, index).Expand(written, key).Text;
         return Address.IsValid(text) ? Address.Canonical(text) : "";
     }
 
@@ -450,13 +465,13 @@ internal sealed class HostResolver
     {
         foreach (var client in HostReferences.Indexed(datacenter).Where(h => h.Host.Role == Role.Client))
         {
-            var tls = EffectiveLevel.Resolve(client.Host.Level, _levels).Security.Tls;
+            var tls = _levels.Resolve(client.Host.Level).Security.Tls;
             if (client.Host.Pool is not null)
                 tls = Tls.AddPoolDefaults(tls);
             if (tls is null)
                 continue;
             if (tls["clients"] is { HasPlaceholders: true })
-                tls = PlaceholdersOf(datacenter, client.Host, client.Index).Expand(tls);
+                tls = PlaceholdersOf(datacenter, client.Host, client.Index).Expand(tls, "tls");
             if (Tls.UsesAutoEncrypt(tls))
                 return true;
         }
@@ -467,10 +482,9 @@ internal sealed class HostResolver
     /// <summary>The placeholders of another host. Their problems are reported with that host.</summary>
     private Placeholders PlaceholdersOf(DatacenterEntry datacenter, HostEntry host, int index)
     {
-        var level = EffectiveLevel.Resolve(host.Level, _levels);
-        var ignored = new FindingBag();
-        var facts = new HostFacts(_inventory.Name, datacenter.Name, host, index) { Zone = Text(level.Zone) };
-        return new Placeholders(facts, level.Vars, new ExpansionLimit(Limits.ExpandedText, ignored), ignored);
+        var level = _levels.Resolve(host.Level);
+        var facts = CreateFacts(datacenter, host, index, level);
+        return new Placeholders(facts, level.Vars, others: null, Expansion.CreatePreview());
     }
 
     private MapValue ReadPortSet(EffectiveLevel level, Placeholders placeholders)
@@ -489,7 +503,7 @@ internal sealed class HostResolver
             return MapValue.Empty;
         }
 
-        var text = placeholders.Expand(name).Text;
+        var text = placeholders.Expand(name, "port_set").Text;
         if (_inventory.PortSets[text] is MapValue set)
             return set;
         var close = Suggestion.For(text, _inventory.PortSets.Entries.Select(e => e.Key));

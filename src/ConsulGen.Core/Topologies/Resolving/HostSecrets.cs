@@ -34,13 +34,13 @@ internal sealed class HostSecrets(ImmutableSortedDictionary<string, SecretDefini
 
     private SecretDefinition Expanded(SecretDefinition secret, Placeholders placeholders)
     {
-        var path = placeholders
-            .Expand(new ScalarValue(ScalarKind.String, secret.Text) { Origin = new Origin(secret.Span, "secrets") })
-            .Text;
+        var written = new ScalarValue(ScalarKind.String, secret.Text) { Origin = new Origin(secret.Span, "secrets") };
+        var expanded = placeholders.Expand(written, "secrets", secret.Name);
+        var path = expanded.Text;
         if (!NamePatterns.IsAbsolutePath(path))
             findings.Add(
                 "invalid-path",
-                secret.Span,
+                expanded.Span,
                 $"`{path.Truncate()}` can't be the `file` of a secret.",
                 NamePatterns.PathHelp
             );

@@ -16,13 +16,13 @@ internal sealed class HostTasksReader(FindingBag findings)
 
     /// <param name="declared">The host's <c>firewall</c>.</param>
     public Firewall? Firewall(MapValue declared, Placeholders placeholders) =>
-        declared.IsEmpty ? null : placeholders.Read(declared, _firewalls, ReadFirewall);
+        declared.IsEmpty ? null : placeholders.Read(declared, "firewall", _firewalls, ReadFirewall);
 
     /// <param name="declared">The host's <c>backup</c>. An empty block in the inventory means the defaults.</param>
     public Backup? Backup(MapValue declared, Placeholders placeholders) =>
         declared.IsEmpty && !declared.Span.Exists
             ? null
-            : placeholders.Read(declared, _backups, block => ReadBackup(block, declared.Span));
+            : placeholders.Read(declared, "backup", _backups, block => ReadBackup(block, declared.Span));
 
     private Backup ReadBackup(MapValue block, SourceSpan span)
     {

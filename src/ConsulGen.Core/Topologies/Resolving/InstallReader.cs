@@ -11,25 +11,9 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 internal sealed class InstallReader(FindingBag findings)
 {
-    /// <param name="declared">The block with its placeholders.</param>
     /// <param name="consul">The block after expansion.</param>
-    public ConsulInstall Read(MapValue declared, MapValue consul)
+    public ConsulInstall Read(MapValue consul)
     {
-        foreach (var entry in consul.Entries)
-        {
-            var hasRightType = entry.Value is ScalarValue { Kind: ScalarKind.String } or MapValue;
-            if (hasRightType || entry.Key == "sandbox")
-                continue;
-            // The schema check reports wrong types of values without placeholders.
-            if (declared[entry.Key] is { HasPlaceholders: true } value)
-                findings.Add(
-                    "wrong-type",
-                    value.Span,
-                    $"`{entry.Key}` must be a string, but this placeholder has another type.",
-                    "Put the variable's value in quotes."
-                );
-        }
-
         var defaults = ConsulInstall.Default;
         var user = ReadWord(consul, "user", defaults.User, NamePatterns.IsUser, NamePatterns.UserHelp);
         var version = ReadVersion(consul);
@@ -200,7 +184,7 @@ internal sealed class PathChecks(FindingBag findings)
             return;
         _checkedDirectories = (install, draft.Level.Supervisor);
         var directory = install.Supervisor
-            ? draft.Placeholders.Expand(draft.Level.Supervisor).Text("conf_dir") ?? "/"
+            ? draft.Placeholders.Expand(draft.Level.Supervisor, "supervisor").Text("conf_dir") ?? "/"
             : install.UnitDir;
         var unit = install.Supervisor ? directory : $"{directory}/{install.Unit}.service";
         // Consul reads each name with these extensions in its configuration directory as a file.

@@ -16,7 +16,7 @@ internal sealed partial class SiteReader(FindingBag findings)
     /// <returns>Null if the host has no site.</returns>
     public Site? Read(EffectiveLevel level, Placeholders placeholders) =>
         level.Settings.Find(Site.Key) is { Value: MapValue declared, KeySpan: var span }
-            ? placeholders.Read(declared, _known, block => Read(block, span))
+            ? placeholders.Read(declared, Site.Key, _known, block => Read(block, span))
             : null;
 
     private Site Read(MapValue block, SourceSpan span)

@@ -39,7 +39,7 @@ public sealed class TopologyResolver
             monitoring = monitoring with { HasSeparateClusters = true };
         var hosts = _inventory.Datacenters.SelectMany(HostReferences.Indexed).ToArray();
         // Each of the two threads has its own resolver. The first pass resolves what depends on one host only.
-        HostResolver[] resolvers = [new(_inventory, monitoring, share: 2), new(_inventory, monitoring, share: 2)];
+        HostResolver[] resolvers = [new(_inventory, monitoring), new(_inventory, monitoring)];
         var drafts = new Draft[hosts.Length];
         RunOnTwoThreads(hosts.Length, (half, i) =>
             drafts[i] = resolvers[half].CreateDraft(hosts[i].Datacenter, hosts[i].Host, hosts[i].Index)
@@ -59,7 +59,7 @@ public sealed class TopologyResolver
                 monitoring
             ))
             .ToArray();
-        var clusterApi = new ClusterApiResolver(resolvers[0].HostReferences, _findings);
+        var clusterApi = new ClusterApiResolver(resolvers[0].HostReferences, resolvers[0].Expansion);
         var entries = clusterApi.Entries(_inventory);
         var meshEntries = _inventory.Datacenters.ToDictionary(
             d => d.Name,
@@ -92,6 +92,9 @@ public sealed class TopologyResolver
                 }
             ),
         ];
+        ImmutableArray<KvPair> keys = [.. _inventory.Datacenters.SelectMany(d => clusterApi.Keys(d, files))];
+        ImmutableArray<PreparedQuery> queries = [.. _inventory.Datacenters.SelectMany(clusterApi.Queries)];
+        resolvers[0].Expansion.Finish(resolvers[1].Expansion);
         foreach (var resolver in resolvers)
             _findings.Add(resolver.Findings);
         CheckConnectionSettings(datacenters);
@@ -107,8 +110,8 @@ public sealed class TopologyResolver
             IsImported = _inventory.IsImported,
             Identity = _inventory.Identity,
             ConfigEntries = entries,
-            KvPairs = [.. _inventory.Datacenters.SelectMany(d => clusterApi.Keys(d, files))],
-            PreparedQueries = [.. _inventory.Datacenters.SelectMany(clusterApi.Queries)],
+            KvPairs = keys,
+            PreparedQueries = queries,
         };
     }
 
@@ -290,7 +293,7 @@ public sealed class TopologyResolver
             IsManaged = draft.Level.IsManaged,
             LeftOutFiles = resolver.LeftOutFiles,
             Firewall = resolver.Firewall(draft),
-            UnenforcedAllow = draft.Placeholders.Expand(draft.Level.UnenforcedAllow),
+            UnenforcedAllow = draft.Placeholders.Expand(draft.Level.UnenforcedAllow, "firewall", "allow"),
             Site = resolver.Site(draft),
             Vars = draft.Placeholders.Vars,
             CustomFiles = resolver.CustomFiles(draft),

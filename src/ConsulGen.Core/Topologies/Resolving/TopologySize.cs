@@ -102,7 +102,7 @@ public sealed class TopologySize
         if (host.Role != Role.LoadBalancer)
             AddAndCheck(
                 ref _services,
-                level.Services.Entries.Length,
+                level.Services.Entries.Sum(service => CountInstances(service.Value, level.Vars)),
                 Limits.ServiceFiles,
                 host.Span,
                 "services, counted once for each host"
@@ -158,8 +158,28 @@ public sealed class TopologySize
 
     private static long Characters(EffectiveLevel level) =>
         Characters(level.Agent)
-        + Characters(level.Services)
+        + level.Services.Entries.Sum(service => Characters(service, level.Vars))
         + Characters(level.GetCopiedSettings(HostKinds.Agents | HostKinds.LoadBalancers));
+
+    private static long Characters(Entry service, MapValue vars) =>
+        (service.Key.Length + Characters((service.Value as MapValue)?.Without("loop") ?? service.Value))
+        * CountInstances(service.Value, vars);
+
+    private static long CountInstances(Value service, MapValue vars) =>
+        (service as MapValue)?["loop"] is { } loop ? CountItems(loop, vars) : 1;
+
+    /// <summary>It doesn't follow variables in variables. <see cref="ExpansionLimit"/> counts these later.</summary>
+    private static long CountItems(Value loop, MapValue vars) =>
+        loop switch
+        {
+            ListValue list => list.Items.Sum(item => item is ScalarValue ? CountItems(item, vars) : 1),
+            PendingMerge { Below: ListValue { Adds: true } } merge =>
+                CountItems(merge.Above, vars) + CountItems(merge.Below, vars),
+            PendingMerge merge => CountItems(merge.Below, vars),
+            ScalarValue { Text: var text } when PlaceholderSyntax.IsVariable(text) =>
+                (vars.At(text["${vars.".Length..^1].Split('.')) as ListValue)?.Items.Length ?? 1,
+            _ => 1,
+        };
 
     private static long Characters(Value value) =>
         value switch

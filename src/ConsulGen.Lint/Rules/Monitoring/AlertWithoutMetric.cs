@@ -1,6 +1,5 @@
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul;
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;

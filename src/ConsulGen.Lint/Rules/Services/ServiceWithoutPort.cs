@@ -24,7 +24,7 @@ internal sealed class ServiceWithoutPort : LintRule
                     continue;
                 var span = name.Span.Exists ? name.Span : defined.Agent.DeclaredServices.Find(name.Text)?.KeySpan;
                 report(
-                    (span ?? SourceSpan.None).SpanOr(defined.Agent),
+                    (span ?? SourceSpan.None).SpanOr(defined.Agent) with { Via = service.Span.Via },
                     $"The service `{name.Text.Truncate()}` has neither a port nor an address. Some Java clients fail "
                         + $"when the catalog has such a service.",
                     "Set its `port`. If it doesn't listen, set `address: \"${address}\"`."

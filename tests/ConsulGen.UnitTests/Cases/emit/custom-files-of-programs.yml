@@ -14,8 +14,8 @@ datacenters:
           files:
             extra: { dest: /etc/consul.d/notes.txt, text: "{{ name }} {{ agent.data_dir }} {{ services | map: 'id' }}" }
             kernel: { dest: /etc/sysctl.d/70-own.conf, text: "vm.swappiness = 7" }
-            masq: { dest: /etc/dnsmasq.d/own.conf, text: "# {{ servers | map: 'zone' | join: ' ' }}" }
-            stub: { dest: /etc/unbound/own.conf, text: "# {{ servers | map: 'node_name' | join: ' ' }}" }
+            masq: { dest: /etc/dnsmasq.d/own.conf, text: "# {{ datacenters[0].servers | map: 'zone' | join: ' ' }}" }
+            stub: { dest: /etc/unbound/own.conf, text: "# {{ datacenters[0].servers | map: 'node_name' }}" }
             peers:
               dest: /etc/peers
               text: |

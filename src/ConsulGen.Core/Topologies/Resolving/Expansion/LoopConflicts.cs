@@ -10,7 +10,7 @@ internal static class LoopConflicts
 
     /// <summary>Returns the instances, each ID once.</summary>
     /// <param name="service">The key, and the definition with placeholders.</param>
-    public static IEnumerable<Service> RemoveAndReport(
+    public static List<Service> RemoveAndReport(
         List<(Value Item, Service Instance)> looped,
         Entry service,
         FindingBag findings
@@ -21,6 +21,7 @@ internal static class LoopConflicts
         var ports = new Dictionary<(string? Address, int Port, string? Name), Value>();
         // A fixed port for several names is no mistake: a web server has one port for all its sites.
         var isPortFixed = !UsesItem("port");
+        var kept = new List<Service>(looped.Count);
         foreach (var (item, instance) in looped)
         {
             if (!ids.TryAdd(instance.Id, item))
@@ -29,7 +30,7 @@ internal static class LoopConflicts
                 continue;
             }
 
-            yield return instance;
+            kept.Add(instance);
             if (instance.Definition.PositiveNumber("port") is not { } port)
                 continue;
             var endpoint = (instance.Definition.Text("address"), port, isPortFixed ? instance.Name : null);
@@ -37,8 +38,11 @@ internal static class LoopConflicts
                 Report(ports[endpoint], item, FormattableString.Invariant($"port {port}"), "port");
         }
 
+        return kept;
+
         bool UsesItem(string key) =>
-            (service.Value as MapValue)?.Text(key)?.Contains("${item", StringComparison.Ordinal) is true;
+            ((MapValue)service.Value)[key] is { } value
+            && value.Texts().Any(text => text.Contains("${item", StringComparison.Ordinal));
 
         void Report(Value first, Value second, string what, string key)
         {

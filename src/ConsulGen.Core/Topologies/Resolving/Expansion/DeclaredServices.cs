@@ -1,5 +1,4 @@
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
 
@@ -29,22 +28,26 @@ internal sealed class DeclaredServices
     }
 
     /// <summary>The instances of a host, and its <see cref="Agent.DeclaredServices"/>.</summary>
-    public (ImmutableArray<Service> Instances, MapValue Declared) Read(
-        Placeholders placeholders,
-        ExpandedTypes types,
-        FindingBag findings
-    )
+    public (ImmutableArray<Service> Instances, MapValue Declared) Read(Placeholders placeholders)
     {
         if (!_shared.IsDefault)
             return (_shared, _declared);
-        placeholders.HasExpandedCollection = false;
+        // This reports a whole service that is a variable without a value.
+        foreach (var entry in _declared.Entries)
+            if (entry.Value is not MapValue)
+                placeholders.ExpandValue(entry.Value, "services", entry.Key);
         var instances = new List<Service>(_services.Length);
         var keys = new List<Entry>(_services.Length);
+        var showsAll = true;
         foreach (var service in _services)
         {
-            service.AddInstances(instances, placeholders, types, findings);
-            while (keys.Count < instances.Count)
-                keys.Add(service.HasLoop ? service.Entry with { Key = instances[keys.Count].Id } : service.Entry);
+            showsAll &= !service.HidesPlaceholders;
+            foreach (var instance in service.ListInstances(placeholders))
+            {
+                instances.Add(instance);
+                keys.Add(service.HasLoop ? service.Entry with { Key = instance.Id } : service.Entry);
+                showsAll &= Placeholders.HaveSameShape(service.Entry.Value, instance.Definition);
+            }
         }
 
         // Looped instances stand where they would if they were written out, whatever the order of their items.
@@ -55,7 +58,7 @@ internal sealed class DeclaredServices
         if (!_hasPlaceholders)
             _shared = all;
         // Rules need the expanded values if a placeholder stood for a whole list or map.
-        if (!placeholders.HasExpandedCollection && !_services.Any(service => service.HidesPlaceholders))
+        if (showsAll)
             return (all, _declared);
         var expanded = sorted.Select(pair => new Entry(pair.Second.Id, pair.First.KeySpan, pair.Second.Definition));
         return (all, MapValue.Sorted(expanded, _declared.Origin));
