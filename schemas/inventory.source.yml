@@ -1247,7 +1247,7 @@ definitions:
           x-expected: a reason
         examples: [{ even-server-count: migration until May }]
       severity:
-        description: Rules with another severity.
+        description: Rules with another severity, and risks of plan with a higher one.
         type: [object, "null"]
         additionalProperties: { type: string, enum: [error, warning, info] }
         examples: [{ single-server: info }]
@@ -1694,6 +1694,15 @@ definitions:
               type: [string, "null"]
               pattern: "^([0-9]{1,9}(ms|s|m|h|d|w|y))+$"
               x-expected: a duration such as "15s"
+            refresh_interval:
+              description: Time between two look-ups of this job's services in Consul. Prometheus's default is 30s.
+              type: [string, "null"]
+              pattern: "^([0-9]{1,9}(ms|s|m|h|d|w|y))+$"
+              x-expected: a duration such as "15s"
+            allow_stale:
+              description: Whether each server may answer this job's look-ups, and not only the leader.
+              type: [boolean, "null"]
+              default: true
             meta_labels:
               description: >-
                 Keys of a service's meta that become labels under their own names, in place of `meta` in

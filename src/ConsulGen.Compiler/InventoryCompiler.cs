@@ -32,6 +32,7 @@ public static class InventoryCompiler
 
         // 2. Read what the author wrote.
         var inventory = ReadInventory(root, input, findings);
+        UnusedSettings.Check(inventory, findings);
 
         // 3. Resolve the settings of each host.
         var topology = ResolveTopology(inventory, files, findings);
@@ -127,9 +128,7 @@ public static class InventoryCompiler
     {
         // The readers also accept invalid inventories, so all their findings are reported together.
         SchemaValidator.Validate(root, findings);
-        var inventory = InventoryReader.Read(root, input.DefaultName, findings) with { Path = input.InventoryPath };
-        UnusedSettings.Check(inventory, findings);
-        return inventory;
+        return InventoryReader.Read(root, input.DefaultName, findings) with { Path = input.InventoryPath };
     }
 
     /// <returns>Null if the inventory or its result is too large.</returns>

@@ -69,7 +69,7 @@ public sealed class ImportResult
     /// Finds the agents in configuration files and units. What can't be read or converted becomes a note.
     /// </summary>
     /// <param name="files">In ordinal order of their paths.</param>
-    /// <param name="version">For agents whose files don't show one.</param>
+    /// <param name="version">Overrides the version that the files show.</param>
     /// <param name="unread">A sentence about each file that couldn't be read. Each becomes a to-do.</param>
     public static ImportResult FromFiles(
         IReadOnlyCollection<SourceText> files,

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Lint;
@@ -9,6 +10,7 @@ public sealed class LintSettings(Profile profile)
     private readonly Dictionary<string, SourceSpan> _ignored = [];
     private readonly HashSet<string> _used = [];
     private readonly Dictionary<string, Severity> _severities = [];
+    private readonly Dictionary<string, Severity> _raisedRisks = [];
 
     /// <summary>The rules of <c>lint.custom</c>, in ordinal order of names.</summary>
     public ImmutableArray<CustomRule> CustomRules { get; private init; } = [];
@@ -18,6 +20,9 @@ public sealed class LintSettings(Profile profile)
         field ??= CustomRules.IsEmpty
             ? RuleCatalog.All
             : RuleCatalog.All.Values.Concat(CustomRules).DistinctBy(r => r.Name).ToDictionary(r => r.Name);
+
+    /// <summary>The lowest severity of each risk of <c>plan</c> that <c>lint.severity</c> names.</summary>
+    public IReadOnlyDictionary<string, Severity> RaisedRisks => _raisedRisks;
 
     internal Profile Profile => profile;
 
@@ -29,10 +34,31 @@ public sealed class LintSettings(Profile profile)
             if (settings.Find(entry.Key, entry.KeySpan, findings) is { } rule)
                 settings._ignored[rule] = entry.KeySpan;
         foreach (var entry in lint.Map("severity").Entries)
-            if (settings.Find(entry.Key, entry.KeySpan, findings) is { } rule && Parse(entry.Value) is { } severity)
-                settings._severities[rule] = severity;
+            settings.ReadSeverity(entry, findings);
         return settings;
     }
+
+    private void ReadSeverity(Entry entry, FindingBag findings)
+    {
+        var severity = Parse(entry.Value);
+        if (Rules.ContainsKey(entry.Key) || !InventorySchema.RiskNames.Contains(entry.Key))
+        {
+            if (Find(entry.Key, entry.KeySpan, findings) is { } rule && severity is not null)
+                _severities[rule] = severity.Value;
+        }
+        else if (severity == Severity.Info)
+            ReportLoweredRisk(entry.Key, entry.KeySpan, findings);
+        else if (severity is not null)
+            _raisedRisks[entry.Key] = severity.Value;
+    }
+
+    private static void ReportLoweredRisk(string name, SourceSpan span, FindingBag findings) =>
+        findings.Add(
+            "unknown-rule",
+            span,
+            $"`{name}` is a risk of a change. You can raise its severity, but you can't lower or ignore it.",
+            $"Remove this line. To let a change pass, add `risks: [{{ accept: {name}, reason: ... }}]`."
+        );
 
     /// <summary>The settings for the files of existing agents, from which nothing is built.</summary>
     public static LintSettings ForAgentFiles(Profile profile)
@@ -82,12 +108,17 @@ public sealed class LintSettings(Profile profile)
             return null;
         }
 
-        findings.Add(
-            "unknown-rule",
-            span,
-            $"There is no lint rule with the name `{name}`.",
-            Suggestion.Ask(name, Rules.Keys) ?? "To list all rules, run `consulgen explain`."
-        );
+        if (InventorySchema.RiskNames.Contains(name))
+            ReportLoweredRisk(name, span, findings);
+        else
+            findings.Add(
+                "unknown-rule",
+                span,
+                $"There is no lint rule with the name `{name}`.",
+                Suggestion.Ask(name, Rules.Keys)
+                    ?? Suggestion.Ask(name, InventorySchema.RiskNames)
+                    ?? "To list all rules, run `consulgen explain`."
+            );
         return null;
     }
 

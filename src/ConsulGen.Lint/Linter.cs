@@ -37,7 +37,7 @@ public static class Linter
             findings.Add(bag);
 
         LintRule.Report ReportOf(int i) =>
-            (span, message, help, fix, mayBeNew, isAlwaysOn) =>
+            (span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, call) =>
             {
                 if (mayBeNew)
                     found[i].Add(NewerConsul.CreateWarning(span));
@@ -48,6 +48,8 @@ public static class Linter
                             Fix = fix,
                             Shared = message.Shared,
                             IsAlwaysOn = isAlwaysOn,
+                            Subject = objects is null ? Subject.None : new Subject { Objects = [.. objects] },
+                            Cause = cause ?? $"{call}",
                         }
                     );
             };
@@ -110,7 +112,7 @@ public static class Linter
 
         // Findings count as equal if they differ only in the Consul version, the help or the fix.
         static Finding WithoutDetails(Finding finding) =>
-            finding with { Message = finding.Shared ?? finding.Message, Shared = null, Help = "", Fix = null };
+            new(finding.Rule, finding.Severity, finding.Span, finding.Shared ?? finding.Message);
     }
 
     private static IEnumerable<Finding> FindUnusedSuppressions(LintSettings settings, Suppressions suppressions)

@@ -24,7 +24,7 @@ internal static class NewWarnings
         warnings.RemoveAll(warning => risks.Exists(risk => Repeats(warning, risk)));
         // The plan lists these as not checked.
         warnings.RemoveAll(warning => warning.Rule == NewerConsul.Rule);
-        var unseen = Subtract(warnings, old, change).ToHashSet();
+        var unseen = new FindingPairs(old, next, change).FindNew(warnings).ToHashSet();
         var spread = ListSpreadLines(change);
         var added = ImmutableArray.CreateBuilder<Finding>();
         foreach (var warning in warnings)
@@ -45,13 +45,11 @@ internal static class NewWarnings
         (warning.Rule, risk.Rule) switch
         {
             ("firewall-blocks-listener", "caller-locked-out") => warning.Span == risk.Span,
-            ("acl-rule-narrows", "rights-lost") or ("policy-writes-state", "rights-widened") =>
-                risk.Message.Contains($"\"{warning.Span.Text.Trim('"')}\"", StringComparison.Ordinal),
-            ("registration-denied", "lookup-broken" or "registration-right-lost") =>
-                risk.Message.Contains($"register `{warning.Span.Text.Trim('"')}`", StringComparison.Ordinal),
-            ("upstream-denied", "mesh-traffic-denied") =>
-                risk.Message.Contains($"access to `{warning.Span.Text}`", StringComparison.Ordinal)
-                && risk.Users.Any(user => warning.Message.Contains($" {user.Name},", StringComparison.Ordinal)),
+            ("acl-rule-narrows", "rights-lost")
+            or ("policy-writes-state", "rights-widened")
+            or ("registration-denied", "lookup-broken" or "registration-right-lost")
+            or ("upstream-denied", "mesh-traffic-denied") =>
+                !warning.Subject.Objects.IsEmpty && warning.Subject.Objects.All(risk.Objects.Contains),
             _ => false,
         };
 
@@ -61,22 +59,6 @@ internal static class NewWarnings
         var lookups = change.Pairs.Lookups.Where(lookup => lookup.Impact == LookupImpact.NewAndEmpty);
         var settings = change.Differences.Where(d => d is { Old: null, New: not null, NewHost: not null });
         return [.. lookups.Select(lookup => lookup.New.Span), .. settings.Select(setting => setting.Span)];
-    }
-
-    /// <summary>Leaves out the findings that the old inventory has too, also if it suppresses them.</summary>
-    public static IEnumerable<Finding> Subtract(IEnumerable<Finding> findings, Compilation? old, TopologyChange change)
-    {
-        var gist = new MessageGist(change);
-        var earlier = old is null ? [] : old.Findings.Concat(old.Suppressed).DistinctBy(f => (f.Span, f.Message));
-        var known = earlier.CountBy(f => (f.Rule, gist.Extract(f.Message))).ToDictionary();
-        foreach (var finding in findings)
-        {
-            var key = (finding.Rule, gist.Extract(finding.Message));
-            if (known.GetValueOrDefault(key) > 0)
-                known[key]--;
-            else
-                yield return finding;
-        }
     }
 
     /// <summary>The warning stands for all bugs of a version. Without an old cluster, all of them are new.</summary>
@@ -96,32 +78,4 @@ internal static class NewWarnings
                    Help = match.Issue.Fix(match.Agent, match.Datacenter, next),
                };
     }
-}
-
-/// <summary>Reduces a message to what stays the same with other hosts, with more of them, or after a rename.</summary>
-internal sealed partial class MessageGist(TopologyChange change)
-{
-    private static readonly string[] Fillers = ["and", "other", "hosts", "agents", "servers", "clients", "has", "have"];
-
-    private HashSet<string> Skipped =>
-        field ??= [
-            .. Fillers,
-            .. change.Old.Hosts.Concat(change.New.Hosts).SelectMany(host => new[] { host.Name, host.Datacenter }),
-            .. ListRenames(change.Pairs.Instances, instance => instance.Id),
-            .. ListRenames(change.Pairs.Apps, instance => instance.App.Name),
-        ];
-
-    public string Extract(string message) =>
-        string.Join(' ', Word().Matches(message).Select(m => m.Value).Where(word => !Skipped.Contains(word)));
-
-    private static IEnumerable<string> ListRenames<T>(IEnumerable<Pair<T>> pairs, Func<T, string> getName)
-        where T : class =>
-        from pair in pairs
-        where pair.IsSuccession && getName(pair.Old) != getName(pair.New)
-        from name in new[] { getName(pair.Old!), getName(pair.New!) }
-        select name;
-
-    /// <summary>Numbers and versions aren't words.</summary>
-    [GeneratedRegex(@"\w*[A-Za-z]([\w.-]*\w)?")]
-    private static partial Regex Word();
 }

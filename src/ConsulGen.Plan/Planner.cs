@@ -55,7 +55,8 @@ public static class Planner
         // 3. Judge the pairs and the order, and list what no rule has judged.
         var text = old is null ? new ValueText(next) : new ValueText(old, next);
         var replaced = new ReplacedLists(old, next, change);
-        var (risks, accepted) = Judge(old, next, change, stages, settings, new RiskWriter(text, replaced));
+        var writer = new RiskWriter(text, replaced, next.LintSettings);
+        var (risks, accepted) = Judge(old, next, change, stages, settings, writer);
         List<Risk> found = [.. risks, .. accepted.Select(item => item.Risk)];
         var unexplained = new UnexplainedChanges(change, text).Find(objects, bundle, settings.DeployedBy).ToList();
         var newWarnings = NewWarnings.Find(old, next, found, change);
@@ -166,18 +167,27 @@ public static class Planner
         return [.. found.SelectMany(risks => risks)];
     }
 
-    /// <summary>Turns a rule's report into a risk. It hides secrets, and suggests `+` for a replaced list.</summary>
-    private sealed class RiskWriter(ValueText text, ReplacedLists replaced)
+    /// <summary>
+    /// Turns a rule's report into a risk. It hides secrets, suggests `+` for a replaced list, and applies
+    /// <c>lint.severity</c>.
+    /// </summary>
+    private sealed class RiskWriter(ValueText text, ReplacedLists replaced, LintSettings lint)
     {
         public RiskRule.Report ReportTo(List<Risk> risks, RiskRule rule) =>
-            (level, span, message, help, hosts, issue, users, headline) =>
+            (level, span, message, help, hosts, issue, users, headline, objects, datacenter, call) =>
             {
-                if (replaced.FindHelp(span, message) is { } plus)
+                ImmutableArray<NamedObject> named = [.. (objects ?? []).Distinct()];
+                if (replaced.FindHelp(span, named) is { } plus)
                     help = $"{plus} Otherwise: {help}";
+                if (lint.RaisedRisks.TryGetValue(rule.Name, out var raised) && raised > level)
+                    level = raised;
                 risks.Add(
                     new Risk(rule.Name, level, span, text.Format(message), help, [.. hosts.Distinct()])
                     {
                         Issue = issue,
+                        Objects = named,
+                        Datacenter = datacenter,
+                        Cause = call,
                         Headline = headline is null ? null : text.Format(headline),
                         Users = [.. (users ?? []).Distinct().Select(u => u with { Name = text.Format(u.Name) })],
                     }

@@ -1,4 +1,3 @@
-using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
@@ -12,7 +11,7 @@ internal sealed partial class BaselineKeys(string baselinePath)
     );
 
     private readonly Dictionary<string, string> _files = new(StringComparer.Ordinal);
-    private readonly Dictionary<SourceText, YamlKeyPaths> _keyPaths = [];
+    private readonly Dictionary<ImmutableArray<SourceText>, FindingSubjects> _subjects = [];
 
     /// <summary><c>FILE: RULE: KEY</c>, which depends neither on line numbers nor on the wording.</summary>
     public string Identify(Finding finding, Compilation compilation) =>
@@ -25,10 +24,9 @@ internal sealed partial class BaselineKeys(string baselinePath)
     {
         if (span.Source is not { } file)
             return "";
-        if (compilation is not CompiledInventory || !compilation.YamlFiles.Contains(file))
+        if (_subjects.GetOrAdd(compilation.YamlFiles, _ => new(compilation)).FindKeys(span) is not { } keys)
             return KeyOfLine().Match(file.Line(span.Line)).Groups["key"].Value;
         // A range of hosts stays the same key when it grows.
-        var keys = _keyPaths.GetOrAdd(file, _ => new YamlKeyPaths(file)).Find(span);
         return Range().Replace(string.Join('.', keys), "[*]");
     }
 

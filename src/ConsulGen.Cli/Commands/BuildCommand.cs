@@ -49,10 +49,9 @@ internal static class BuildCommand
     {
         var format = new TextFormat(context.UseColor(options.Color))
         {
-            SumsUpAgeBelow = options.FailOn,
             HidesInfos = context.IsQuiet && options.FailOn > Severity.Info,
         };
-        var code = FindingReport.Write([compilation], format, options, context);
+        var code = FindingReport.Write([FindingReport.RemoveReleaseAge(compilation, options.FailOn)], format, options, context);
         if (code != ExitCode.Ok)
             return code;
         // With --fail-on above error, the inventory can still have errors.

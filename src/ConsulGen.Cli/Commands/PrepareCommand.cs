@@ -57,12 +57,8 @@ internal static class PrepareCommand
     private static int Prepare(PrepareOptions options, CliContext context)
     {
         using var workspace = Workspace.Prepare(options, _ => options.NewCluster, context);
-        var format = new TextFormat(context.UseColor(options.Color))
-        {
-            SumsUpAgeBelow = Severity.Error,
-            HidesInfos = context.IsQuiet,
-        };
-        format.Write([workspace.Inventory], context.Out);
+        var format = new TextFormat(context.UseColor(options.Color)) { HidesInfos = context.IsQuiet };
+        format.Write([FindingReport.RemoveReleaseAge(workspace.Inventory, Severity.Error)], context.Out);
         workspace.Save();
         workspace.RecordExport();
         SecretsReport.PrintChanges(workspace.SecretsUpdate.Changes, context);

@@ -1,5 +1,3 @@
-using ConsulGen.Core.Bundles;
-
 namespace ConsulGen.Cli;
 
 /// <summary>Plans the change of an inventory with what else Git has, for <c>plan</c> and <c>check</c>.</summary>
@@ -9,6 +7,10 @@ internal sealed class ChangeReview(GateSettings settings, GitRevision? git)
     /// <inheritdoc cref="CommittedFiles.FindBundle"/>
     public ICommittedBundle? FindBundle(InventoryChange change) =>
         git is null ? null : new CommittedFiles(git, settings.Output).FindBundle(change);
+
+    /// <inheritdoc cref="StaleExport.Find" path="/returns"/>
+    public StaleExport? FindStaleExport(InventoryChange change) =>
+        git is null ? null : StaleExport.Find(change, git, settings.Output);
 
     /// <param name="bundle">The result of <see cref="FindBundle"/>.</param>
     /// <param name="changedPaths">See <see cref="PlanSettings.ChangedPaths"/>.</param>
@@ -22,6 +24,7 @@ internal sealed class ChangeReview(GateSettings settings, GitRevision? git)
         if (pair.New is null)
             return Planner.CreateForDeletion(pair.Old!);
         var committed = git is null ? null : new CommittedFiles(git, settings.Output);
+        UncheckedChange[] stale = FindStaleExport(pair) is { } export ? [export.ToUncheckedChange()] : [];
         var planning = new PlanSettings
         {
             InventoryPath = pair.InventoryPath == "-" ? "INVENTORY" : pair.InventoryPath,
@@ -31,9 +34,7 @@ internal sealed class ChangeReview(GateSettings settings, GitRevision? git)
             ChangedPaths = changedPaths,
             DeployEmitter = new DeployEmitter(),
             Secrets = [.. committed?.ReadSecrets(pair) ?? []],
-            Unread = git is null
-                ? []
-                : [.. StaleExports.Find(pair, git, settings.Output), .. MovedMachines.Find(pair)],
+            Unread = git is null ? [] : [.. stale, .. MovedMachines.Find(pair)],
             Today = settings.Today,
         };
         var plan = Planner.CreatePlan(pair.Old, pair.New, planning);

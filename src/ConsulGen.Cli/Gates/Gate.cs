@@ -89,7 +89,10 @@ internal sealed class Gate
             : _review.CreatePlan(change, committed, _settings.ComparesBundles ? changedPaths : null);
         return new InventoryResult(path, change.New)
         {
-            Problem = problem,
+            // The command that exports the hosts also builds the bundle.
+            Problem = problem is null || problem.Rule == GateRule.BundleOutdated
+                ? _review.FindStaleExport(change)?.ToProblem() ?? problem
+                : problem,
             Plan = plan,
             BaseFindings = change.Old?.Findings ?? [],
         };

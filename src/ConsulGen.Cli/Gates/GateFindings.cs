@@ -23,7 +23,7 @@ internal static class GateFindings
 
     private static List<Finding> ListReasons(ChangePlan plan)
     {
-        var risks = plan.Risks.Select(r => new Finding(r.Rule, r.Severity, r.Span, r.Message, r.Help));
+        var risks = plan.Risks.Select(risk => risk.ToFinding());
         List<Finding> findings = [.. plan.Errors, .. risks, .. plan.NewWarnings];
         if (plan.Verdict == Verdict.Warning && !findings.Exists(finding => finding.Severity == Severity.Warning))
             findings.Add(RequireReview(SourceSpan.None, PlanText.Sentence(plan)));

@@ -24,6 +24,18 @@ internal static class FindingReport
         return findings.Exists(f => f.Severity >= options.FailOn) ? ExitCode.GateFails : ExitCode.Ok;
     }
 
+    /// <summary>Leaves the known bugs and the age of a Consul version to <c>lint</c> and <c>check</c>.</summary>
+    /// <param name="failOn">Findings that fail the command stay.</param>
+    public static Compilation RemoveReleaseAge(Compilation inventory, Severity failOn) =>
+        inventory with
+        {
+            Findings = inventory.Findings.RemoveAll(finding =>
+                finding.Severity < failOn
+                && finding.Severity < Severity.Error
+                && inventory.LintSettings.Rules[finding.Rule].IsAboutReleaseAge
+            ),
+        };
+
     /// <summary>Keeps a mistake in a shared file only for the first inventory that has it.</summary>
     public static List<Compilation> RemoveRepeated(IEnumerable<Compilation> inventories)
     {
@@ -40,7 +52,7 @@ internal static class FindingReport
     }
 
     private static FindingKey Identify(Finding finding) =>
-        new(finding.Span.Path, finding.Span.Line, finding.Span.Column, finding.Message);
+        new(finding.Span.Path, finding.Span.Line, finding.Span.Column, finding.Rule, finding.Message);
 
     private static string Summary(List<Finding> findings)
     {
@@ -51,5 +63,5 @@ internal static class FindingReport
         return string.Join(", ", counts);
     }
 
-    private sealed record FindingKey(string Path, int Line, int Column, string Message);
+    private sealed record FindingKey(string Path, int Line, int Column, string Rule, string Message);
 }

@@ -5,6 +5,9 @@ namespace ConsulGen.Cli;
 /// <summary>JSON, in the order of the text format. <c>schemas/findings.schema.json</c> describes it.</summary>
 internal sealed class JsonFormat : IFindingsFormat
 {
+    /// <summary>One line of an inventory can apply to thousands of hosts.</summary>
+    private const int MaxHosts = 100;
+
     public void Write(IReadOnlyList<Compilation> compilations, TextWriter output) => JsonText.Write(output, json =>
         {
             json.WriteStartObject();
@@ -16,12 +19,17 @@ internal sealed class JsonFormat : IFindingsFormat
     public static void WriteFindings(IEnumerable<Compilation> compilations, Utf8JsonWriter json)
     {
         json.WriteStartArray("findings");
-        foreach (var finding in compilations.SelectMany(c => c.Findings))
-            Write(finding, json);
+        foreach (var compilation in compilations)
+        {
+            var subjects = new FindingSubjects(compilation);
+            foreach (var finding in compilation.Findings)
+                Write(finding with { Subject = subjects.Find(finding) }, compilation, json);
+        }
+
         json.WriteEndArray();
     }
 
-    private static void Write(Finding finding, Utf8JsonWriter json)
+    private static void Write(Finding finding, Compilation compilation, Utf8JsonWriter json)
     {
         json.WriteStartObject();
         if (finding.Span.Exists)
@@ -35,6 +43,7 @@ internal sealed class JsonFormat : IFindingsFormat
         json.WriteString("message", finding.Message);
         if (finding.Help is not null)
             json.WriteString("help", finding.Help);
+        WriteSubject(finding.Subject, compilation, json);
         if (finding.Fix is { } fix)
         {
             json.WriteStartObject("fix");
@@ -44,6 +53,35 @@ internal sealed class JsonFormat : IFindingsFormat
         }
 
         json.WriteEndObject();
+    }
+
+    private static void WriteSubject(Subject subject, Compilation compilation, Utf8JsonWriter json)
+    {
+        json.WriteStartObject("subject");
+        WriteNames("keys", subject.Keys);
+        WriteNames("hosts", subject.Hosts.Take(MaxHosts));
+        json.WriteNumber("host_count", subject.Hosts.Length);
+        json.WriteStartArray("objects");
+        foreach (var (kind, name) in subject.Objects)
+        {
+            json.WriteStartObject();
+            json.WriteString("kind", PlanText.Describe(kind));
+            json.WriteString("name", Hide(name));
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        json.WriteEndObject();
+
+        string Hide(string name) => compilation.WithoutSecrets(name).Truncate(200);
+
+        void WriteNames(string property, IEnumerable<string> names)
+        {
+            json.WriteStartArray(property);
+            foreach (var name in names)
+                json.WriteStringValue(Hide(name));
+            json.WriteEndArray();
+        }
     }
 
     private static void WritePosition(SourceSpan span, Utf8JsonWriter json)

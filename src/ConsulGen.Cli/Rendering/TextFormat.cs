@@ -7,9 +7,6 @@ internal sealed class TextFormat(bool color) : IFindingsFormat
 {
     private readonly LocationText _text = new(color);
 
-    /// <summary>One line stands for the findings about a release's age below this severity. Null shows all.</summary>
-    public Severity? SumsUpAgeBelow { get; init; }
-
     /// <summary>Leaves out infos, as for <c>--quiet</c>.</summary>
     public bool HidesInfos { get; init; }
 
@@ -21,25 +18,11 @@ internal sealed class TextFormat(bool color) : IFindingsFormat
         {
             var source = new MaskedSource(compilation);
             var findings = compilation.Findings.Where(finding => !HidesInfos || finding.Severity > Severity.Info);
-            var isSummedUp = findings.ToLookup(finding =>
-                finding.Severity < SumsUpAgeBelow && compilation.LintSettings.Rules[finding.Rule].IsAboutReleaseAge
-            );
-            if (isSummedUp.Contains(true))
-                WriteAge([.. isSummedUp[true]], output);
-            shown.AddRange(isSummedUp[false].Select(finding => (finding, source)));
+            shown.AddRange(findings.Select(finding => (finding, source)));
         }
 
         foreach (var (finding, source) in shown.OrderBy(item => item.Finding.Severity == Severity.Error))
             Write(finding, source, output);
-    }
-
-    private void WriteAge(List<Finding> findings, TextWriter output)
-    {
-        var worst = findings.MaxBy(finding => finding.Severity)!;
-        var severity = _text.Paint(FindingText.Describe(worst.Severity), AnsiColor(worst.Severity));
-        var place = SafeText.Sanitize($"{worst.Span.Path}:{worst.Span.Line}:{worst.Span.Column}");
-        var summary = $"{Sentences.First(worst.Message)} {Sentences.First(worst.Help ?? "")}".TrimEnd();
-        output.WriteLine($"{place}: {severity} {worst.Rule}: {SafeText.Sanitize(summary)}");
     }
 
     public void Write(Finding finding, MaskedSource source, TextWriter output)

@@ -7,6 +7,7 @@ internal sealed class GateRule(string name) : DocumentedRule(name)
     public static readonly GateRule BundleFromNewerVersion = new("bundle-from-newer-version");
     public static readonly GateRule BundleOutdated = new("bundle-outdated");
     public static readonly GateRule ClusterSkipped = new("cluster-skipped");
+    public static readonly GateRule ExportOutdated = new("export-outdated");
     public static readonly GateRule InventoryNotFound = new("inventory-not-found");
     public static readonly GateRule ReviewRequired = new("review-required");
     public static readonly GateRule SecretsInPlainText = new("secrets-in-plain-text");
@@ -18,6 +19,7 @@ internal sealed class GateRule(string name) : DocumentedRule(name)
         BundleFromNewerVersion,
         BundleOutdated,
         ClusterSkipped,
+        ExportOutdated,
         InventoryNotFound,
         ReviewRequired,
         SecretsInPlainText,

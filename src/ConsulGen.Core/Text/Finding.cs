@@ -9,6 +9,14 @@ public sealed record Finding(string Rule, Severity Severity, SourceSpan Span, st
     /// <summary>What <c>lint --fix</c> writes; null if there is more than one fix.</summary>
     public Fix? Fix { get; init; }
 
+    /// <summary>What its rule says that it is about. Reports add what its position shows.</summary>
+    public Subject Subject { get; init; } = Subject.None;
+
+    /// <summary>
+    /// Which of its rule's conditions it reports. It is only valid within one run, and null for a reader's finding.
+    /// </summary>
+    public string? Cause { get; init; }
+
     /// <summary>
     /// The part of the message that findings at the same position share, so that one of them is enough. Null if that is
     /// the whole message.

@@ -119,6 +119,12 @@ public sealed record ScrapeJob(string Name, ServiceSelector Selector, SourceSpan
     /// <summary>The items of <c>services</c>, with their positions.</summary>
     public ImmutableArray<ScalarValue> ServiceNames { get; init; } = [];
 
+    /// <summary>The items of <c>tags</c>, with their positions.</summary>
+    public ImmutableArray<ScalarValue> TagNames { get; init; } = [];
+
+    /// <summary>The job's keys for each item of <c>consul_sd_configs</c>.</summary>
+    public MapValue Discovery { get; init; } = MapValue.Empty;
+
     /// <summary>The items of <c>datacenters</c>. Empty for all.</summary>
     public ImmutableArray<ScalarValue> Datacenters { get; init; } = [];
 

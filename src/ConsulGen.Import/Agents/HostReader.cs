@@ -222,7 +222,7 @@ internal sealed class HostReader(FindingBag findings)
             Supervisor = agent.Launch?.Supervisor ?? MapValue.Empty,
         };
         ReportAssumptions(host);
-        return host;
+        return StopSignal.Keep(host, findings);
     }
 
     private void ReportAssumptions(ImportedHost host)
@@ -251,6 +251,7 @@ internal sealed class HostReader(FindingBag findings)
                 );
         ReportRemainingSecrets(host, kept);
         ReportMixedNames(host);
+        ReportUnknownBinary(host);
         // Without a unit or collected facts, nothing shows which user runs the agent.
         if (!host.IsWindows && agent.Launch?.Name is null && agent.Facts.IsEmpty)
             NoteAssumption(
@@ -286,6 +287,19 @@ internal sealed class HostReader(FindingBag findings)
                     "Delete it when you are sure that you won't undo the takeover."
                 );
         }
+    }
+
+    /// <summary>A command such as <c>consul agent</c> finds its binary in a search path, which no file shows.</summary>
+    private void ReportUnknownBinary(ImportedHost host)
+    {
+        var binary = host.Found.Facts.Text("binary") ?? host.Found.Launch?.Command.Binary ?? "";
+        if (host.IsWindows || host.Found.Host is not null || NamePatterns.IsAbsolutePath(binary))
+            return;
+        const string Help = "Set `consul.binary` to the path that `command -v consul` prints there.";
+        if (host.Found.Launch?.Name is not null)
+            ReportUnknown(host.Name, "path of the Consul binary", Help);
+        else
+            NoteAssumption(host.Name, $"The inventory assumes the binary {ConsulInstall.Default.Binary} for", Help);
     }
 
     private void ReportMixedNames(ImportedHost host)

@@ -67,11 +67,11 @@ public sealed record FoundAgent(ImportPath Location, string? Name, ImmutableArra
     /// <summary>What <c>collect.yml</c> has found out about it and its machine. Empty for copied files.</summary>
     public MapValue Facts { get; init; } = MapValue.Empty;
 
-    /// <summary>The version that the user has named. It counts if the host doesn't show its own.</summary>
+    /// <summary>The version that the user has named. It overrides the host's own, to try an upgrade.</summary>
     public ConsulVersion? GivenVersion { get; init; }
 
     /// <summary>The version of Consul, which decides how the files are merged. Null if it is unknown.</summary>
-    public ConsulVersion? Version => Host?.Version ?? ConsulVersion.Parse(Facts.Text("version") ?? "") ?? GivenVersion;
+    public ConsulVersion? Version => GivenVersion ?? Host?.Version ?? ConsulVersion.Parse(Facts.Text("version") ?? "");
 
     /// <summary>Whether <c>collect.yml</c> has found its process.</summary>
     public bool IsRunning => Facts["args"] is ListValue { Items.IsEmpty: false };

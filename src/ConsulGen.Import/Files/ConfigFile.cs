@@ -111,6 +111,9 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
             return NotImported("a configuration entry", "Add it to `config_entries`.");
         if (AclRules.Any(k => raw[k] is not null))
             return NotImported("an ACL policy", "If a service needs it, look at the policies in `acl/` after a build.");
+        // Consul reads this file, so its unknown keys are mistakes, and no sign of another format.
+        if (isInConfigDirectory && raw.Entries.Any(e => ConfigDecoder.KeyOf("", e.Key.Trim()) is not null))
+            return Decode(source, raw, findings);
         UnreadFiles.Report(source, findings);
         return null;
 

@@ -19,9 +19,12 @@ public readonly record struct ImportPath(string Host, string? OnHost)
         "consul.d",
         "data",
         "files",
+        "hashicorp",
         "home",
         "lib",
+        "local",
         "opt",
+        "share",
         "srv",
         "supervisor",
         "supervisord.d",
@@ -74,11 +77,22 @@ public readonly record struct ImportPath(string Host, string? OnHost)
         if (root >= 0)
             return new(string.Join('/', parts[..root]), "/" + string.Join('/', parts[(root + 1)..]));
         var etc = Array.IndexOf(parts, "etc");
-        if (etc >= 0)
-            return new(string.Join('/', parts[..etc]), "/" + string.Join('/', parts[etc..]));
-        var end = parts.Length;
-        while (end > 0 && SystemDirectories.Contains(parts[end - 1]))
-            end--;
-        return new(string.Join('/', parts[..end]), null);
+        var end = etc >= 0 ? etc : parts.Length;
+        var start = end;
+        while (start > 0 && SystemDirectories.Contains(parts[start - 1]))
+            start--;
+        // A host can be called `local` or `share`, but not below `usr`.
+        var prefix = Array.FindIndex(parts, start, end - start, part => part is "opt" or "usr");
+        if (etc < 0)
+        {
+            var named = Array.FindLastIndex(parts[..(prefix >= 0 ? prefix : end)], IsOnlySystemBelowPrefix);
+            return new(string.Join('/', parts[..Math.Max(start, named + 1)]), null);
+        }
+
+        // Such as /usr/local/etc or /opt/consul/etc.
+        root = prefix >= 0 ? prefix : etc;
+        return new(string.Join('/', parts[..root]), "/" + string.Join('/', parts[root..]));
+
+        static bool IsOnlySystemBelowPrefix(string part) => part is "hashicorp" or "local" or "share";
     }
 }

@@ -41,48 +41,48 @@ public static partial class AgentFileFindings
     };
 
     /// <summary>
-    /// Replacements for rules with several causes. <c>Cause</c> is a part of the message. The steps in these texts keep
-    /// a running cluster up.
+    /// Replacements for rules with several causes. The rule names the <c>Cause</c>. The steps in these texts keep a
+    /// running cluster up.
     /// </summary>
     private static readonly (string Rule, string Cause, string Help)[] HelpsByCause =
     [
         (
             "acl-off",
-            "without ACLs",
+            "acl.enabled",
             "Set `acl.enabled: true` with `acl.default_policy: allow` on all agents. Give the agents and applications "
                 + "tokens, and then change the policy to `deny`."
         ),
-        ("acl-off", "`default_policy`", "Give all agents and applications tokens. Then set `default_policy: deny`."),
+        ("acl-off", "default_policy", "Give all agents and applications tokens. Then set `default_policy: deny`."),
         (
             "gossip-unencrypted",
-            "join the cluster",
+            "encrypt",
             "Set `encrypt` on all agents to one key from `consul keygen`. In a running cluster, begin with "
                 + "`encrypt_verify_outgoing` and `encrypt_verify_incoming` off, and turn them on in this order."
         ),
         (
             "gossip-unencrypted",
-            "still send",
+            "encrypt_verify_outgoing",
             "Turn on `encrypt_verify_outgoing` on all agents. After that, turn on `encrypt_verify_incoming`."
         ),
         (
             "gossip-unencrypted",
-            "still accept",
+            "encrypt_verify_incoming",
             "When all agents have `encrypt_verify_outgoing`, remove `encrypt_verify_incoming: false`, and restart them."
         ),
         (
             "rpc-unencrypted",
-            "without verified TLS",
+            "verify_outgoing",
             "Give all agents certificates. Then turn on `verify_outgoing` and `verify_server_hostname`. When all "
                 + "agents have these, turn on `verify_incoming`."
         ),
         (
             "rpc-unencrypted",
-            "without a certificate",
+            "verify_incoming",
             "When all agents have certificates and `verify_outgoing`, turn on `verify_incoming` on the servers."
         ),
         (
             "rpc-unencrypted",
-            "`verify_server_hostname`",
+            "verify_server_hostname",
             "Give each server a certificate with the name `server.DATACENTER.DOMAIN`, which no client's certificate "
                 + "may have. Then turn on `verify_server_hostname` on all agents."
         ),
@@ -106,10 +106,10 @@ public static partial class AgentFileFindings
     }
 
     /// <summary>A rule's help without the advice that needs an inventory. Null if nothing is left.</summary>
-    public static string? AdaptHelp(string rule, string message, string? help)
+    public static string? AdaptHelp(string rule, string? cause, string? help)
     {
         foreach (var row in HelpsByCause)
-            if (row.Rule == rule && message.Contains(row.Cause, StringComparison.Ordinal))
+            if (row.Rule == rule && row.Cause == cause)
                 return row.Help;
         // Drop everything from the first sentence about inventories, because later sentences can depend on it.
         var sentences = SentenceGap().Split(help ?? "").TakeWhile(s => !InventoryTerm().IsMatch(s));
@@ -124,7 +124,7 @@ public static partial class AgentFileFindings
         return first with
         {
             Message = others is [var next, ..] ? $"{first.Message} The same applies to {next}{more}." : first.Message,
-            Help = AdaptHelp(first.Rule, first.Message, first.Help),
+            Help = AdaptHelp(first.Rule, first.Cause, first.Help),
         };
     }
 

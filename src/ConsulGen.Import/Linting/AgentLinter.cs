@@ -38,6 +38,7 @@ public sealed class AgentLinter
     [
         "auto-encrypt-refused",
         "bootstrap-expect-count",
+        "bootstrap-missing",
         "even-server-count",
         "min-quorum-count",
         "no-servers",

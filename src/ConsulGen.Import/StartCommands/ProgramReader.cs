@@ -25,6 +25,7 @@ internal static class ProgramReader
         foreach (var (name, lines) in ListPrograms(file).Where(program => program.Name == (only ?? program.Name)))
             if (ReadCommand(name, lines, running, findings) is var (span, command))
                 launches.Add(AddOptions(new(span, name, command) { Directives = [.. lines] }, directory, findings));
+        ReportGroups(file, launches, findings);
         if (launches.Count > 0 || UnreadFiles.MentionsAgent(source.Text))
             ReportBroken(file, source, findings);
         return launches;
@@ -35,6 +36,25 @@ internal static class ProgramReader
         from section in file.ListOptions()
         where section.Key.StartsWith(Prefix, StringComparison.Ordinal)
         select (section.Key[Prefix.Length..].Trim(), section.ToList());
+
+    /// <summary>A group is a part of a program's name in <c>supervisorctl</c>, which scripts can rely on.</summary>
+    private static void ReportGroups(IniFile file, List<Launch> launches, FindingBag findings)
+    {
+        foreach (var line in file.Directives)
+        {
+            if (line.Section.Split(':', 2) is not ["group", var group] || line.Setting is not ("programs", var list))
+                continue;
+            var programs = list.Split(',', StringSplitOptions.TrimEntries);
+            foreach (var name in launches.Select(launch => launch.Name!).Intersect(programs))
+                findings.Add(
+                    ImportRules.LeftOut,
+                    line.Span,
+                    $"The new file of supervisor has no [group:{group.Truncate()}], so the agent's name changes "
+                        + $"from `{group.Truncate()}:{name.Truncate()}` to `{name.Truncate()}`.",
+                    "Use the new name with `supervisorctl`. Move the group's other programs to a file of their own."
+                );
+        }
+    }
 
     /// <summary>One such mistake keeps supervisor from starting any program.</summary>
     private static void ReportBroken(IniFile file, SourceText source, FindingBag findings)

@@ -63,6 +63,9 @@ public sealed class KnownIssue(
     /// <summary>Whether the bug needs older clients, which every upgrade has while it upgrades the servers.</summary>
     public bool NeedsOlderClients { get; } = needsOlderClients;
 
+    /// <summary>Whether a reload makes the checks of the agent's services critical.</summary>
+    public bool ResetsChecksAtReload { get; init; }
+
     public bool IsIn(ConsulVersion version) => Since.Include(version) && FixedIn?.Include(version) is not true;
 
     public bool Affects(Agent agent, Datacenter datacenter, Topology topology) =>

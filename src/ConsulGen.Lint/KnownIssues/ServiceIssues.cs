@@ -14,7 +14,10 @@ internal static class ServiceIssues
         (a, _) => HasCentralConfig(a) && AgentDefinitions.FromAgent(a).Services.Any(HasChecks),
         "After a reload, service checks are critical until they run again.",
         "CHANGELOG 1.7.9 and 1.8.5 (8747)"
-    );
+    )
+    {
+        ResetsChecksAtReload = true,
+    };
 
     private static readonly KnownIssue Reload = new(
         "1.5.3",
@@ -23,7 +26,10 @@ internal static class ServiceIssues
         (a, _) => !HasCentralConfig(a) && AgentDefinitions.FromAgent(a).Services.Any(HasChecks),
         "After a reload, service checks are critical until they run again.",
         "github.com/hashicorp/consul issue 7318 and pull request 7345; run with 1.1.0, 1.6.5 and 1.8.4"
-    );
+    )
+    {
+        ResetsChecksAtReload = true,
+    };
 
     public static readonly ImmutableArray<KnownIssue> Rows =
     [

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -19,13 +20,19 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
     /// <param name="mayBeNew">Whether the agent's Consul is newer than ConsulGen, and could know the word at the
     /// position. The finding is then the warning of <see cref="NewerConsul"/>.</param>
     /// <param name="isAlwaysOn">See <see cref="Finding.IsAlwaysOn"/>.</param>
+    /// <param name="objects">What it is about, if a risk can be about the same.</param>
+    /// <param name="cause">A name for <see cref="Finding.Cause"/>, if other code must know the condition.</param>
+    /// <param name="call">Tells the conditions without a name apart. Leave it out.</param>
     public delegate void Report(
         SourceSpan span,
         RuleMessage message,
         string help,
         Fix? fix = null,
         bool mayBeNew = false,
-        bool isAlwaysOn = false
+        bool isAlwaysOn = false,
+        IEnumerable<NamedObject>? objects = null,
+        string? cause = null,
+        [CallerLineNumber] int call = 0
     );
 
     /// <summary>
@@ -35,11 +42,11 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
     protected static Report OncePerPosition(Report report)
     {
         var reported = new HashSet<SourceSpan>();
-        return (span, message, help, fix, mayBeNew, isAlwaysOn) =>
+        return (span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, call) =>
         {
             var isFirst = reported.Add(span);
             if (isFirst)
-                report(span, message, help, fix, mayBeNew, isAlwaysOn);
+                report(span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, call);
         };
     }
 }

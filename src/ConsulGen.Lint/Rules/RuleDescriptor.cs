@@ -22,7 +22,7 @@ public class RuleDescriptor(string? name = null) : DocumentedRule(name)
 
     /// <summary>
     /// Whether each release of Consul gets its findings with time. They aren't the user's own mistakes, so they follow
-    /// all others, <c>build</c> sums them up, and an upgrade is expected to end them.
+    /// all others, <c>build</c> leaves them out, and an upgrade is expected to end them.
     /// </summary>
     public virtual bool IsAboutReleaseAge => false;
 

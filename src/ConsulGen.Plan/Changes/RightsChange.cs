@@ -14,6 +14,12 @@ internal sealed record RightsChange(TokenHolder? Old, TokenHolder New, Relation 
     /// <summary>Whether it replaces a holder with another name, or an app in another group.</summary>
     public bool MayBeOtherUser { get; private init; }
 
+    /// <summary>The names and prefixes on which the holder gets other rights.</summary>
+    public IEnumerable<NamedObject> ListChangedResources() =>
+        from resource in New.Rights.Resources.Union(Old?.Rights.Resources ?? [])
+        where New.Rights.GetAccess(resource) != Old?.Rights.GetAccess(resource)
+        select new NamedObject(ObjectKind.AclResource, resource.Label ?? "");
+
     /// <summary>Lists the pairs of holders whose rules differ, and all holders that get a new token.</summary>
     public static IEnumerable<RightsChange> Find(TopologyChange change) =>
         from pair in change.Pairs.Holders

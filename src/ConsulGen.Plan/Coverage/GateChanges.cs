@@ -8,7 +8,7 @@ internal sealed class GateChanges(CompiledInventory old, CompiledInventory next)
 {
     private const string RuleReason = "The rule may no longer report what it did before.";
 
-    public IEnumerable<UncheckedChange> Find() => [.. ForRules(), .. ForComments(), .. ForAcceptances()];
+    public IEnumerable<UncheckedChange> Find() => [.. ForRules(), .. ForRisks(), .. ForComments(), .. ForAcceptances()];
 
     private IEnumerable<UncheckedChange> ForRules()
     {
@@ -26,6 +26,15 @@ internal sealed class GateChanges(CompiledInventory old, CompiledInventory next)
                 yield return new UncheckedChange($"the lowered rule {name}", RuleReason, FindSetting("severity", name));
         }
     }
+
+    private IEnumerable<UncheckedChange> ForRisks() =>
+        from raised in old.LintSettings.RaisedRisks.OrderBy(raised => raised.Key, StringComparer.Ordinal)
+        where next.LintSettings.RaisedRisks.GetValueOrDefault(raised.Key, Severity.Info) < raised.Value
+        select new UncheckedChange(
+            $"the lowered risk {raised.Key}",
+            $"`lint.severity` no longer raises it to `{PlanText.Describe(raised.Value)}`, also for this change.",
+            FindSetting("severity", raised.Key)
+        );
 
     private SourceSpan FindSetting(string key, string rule) =>
         next.Inventory.Lint.Map(key)[rule]?.Span ?? SourceSpan.None;

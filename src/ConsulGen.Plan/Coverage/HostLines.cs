@@ -19,6 +19,26 @@ internal static class HostLines
         return span.Exists ? topology.Hosts.Where(host => ListBlocks(host).Any(matching.Contains)) : [];
     }
 
+    /// <summary>The hosts that have each of these positions, in one walk. Positions lack their length.</summary>
+    public static ILookup<SourceSpan, Host> FindHosts(Topology topology, IEnumerable<SourceSpan> spans)
+    {
+        var wanted = spans.Where(span => span.Exists).Select(ToStart).ToHashSet();
+        var found = new Dictionary<Value, List<SourceSpan>>();
+        return (
+            from host in wanted.Count == 0 ? [] : topology.Hosts
+            let own = Select([host.Span, host.AddressSpan])
+            from span in ListBlocks(host).SelectMany(FindIn).Union(own)
+            select (span, host)
+        ).ToLookup(pair => pair.span, pair => pair.host);
+
+        List<SourceSpan> FindIn(Value block) =>
+            found.GetOrAdd(block, _ => Select(ListOrigins(block).Select(origin => origin.Span)));
+
+        List<SourceSpan> Select(IEnumerable<SourceSpan> all) => [.. all.Select(ToStart).Where(wanted.Contains)];
+    }
+
+    public static SourceSpan ToStart(SourceSpan span) => new(span.Source, span.Line, span.Column, 0);
+
     /// <summary>Lists the blocks of settings that apply to a host. The hosts of a group share these objects.</summary>
     private static IEnumerable<Value> ListBlocks(Host host)
     {

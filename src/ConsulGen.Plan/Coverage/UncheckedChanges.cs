@@ -266,7 +266,9 @@ internal sealed class UncheckedChanges(
             var names = Sentences.List(tags.Select(tag => $"`{tag.Truncate()}`"));
             var subject = $"the removed {(tags.Count > 1 ? "tags" : "tag")} {names} of `{service.Name.Truncate()}`";
             var span = service.Old.First(instance => instance.Tags.Contains(tags[0])).Span;
-            var reason = text.Format($"{Reason} {replaced.FindHelp(span, subject)}".TrimEnd());
+            var objects = tags.Select(tag => new NamedObject(ObjectKind.Tag, tag));
+            var plus = replaced.FindHelp(span, [new(ObjectKind.Service, service.Name), .. objects]);
+            var reason = text.Format($"{Reason} {plus}".TrimEnd());
             yield return new UncheckedChange(text.Format($"{subject} in {service.Datacenter}"), reason, span);
         }
     }
@@ -317,11 +319,11 @@ internal sealed class UncheckedChanges(
     private IEnumerable<UncheckedChange> ForFindings()
     {
         var unknown = next.Findings.Concat(next.Suppressed).Where(finding => finding.Rule == NewerConsul.Rule);
-        foreach (var finding in NewWarnings.Subtract(unknown, old, change))
+        foreach (var finding in new FindingPairs(old, next, change).FindNew(unknown))
             yield return new UncheckedChange("a key or value of a newer Consul", finding.Message, finding.Span);
 
         var hidden = next.Suppressed.Where(NeedsReview);
-        foreach (var finding in NewWarnings.Subtract(hidden, old, change).DistinctBy(finding => finding.Rule))
+        foreach (var finding in new FindingPairs(old, next, change).FindNew(hidden).DistinctBy(f => f.Rule))
             yield return new UncheckedChange($"the ignored rule {finding.Rule}", finding.Message, finding.Span);
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -50,7 +51,10 @@ public abstract class RiskRule : DocumentedRule
         IEnumerable<string> hosts,
         KnownIssue? issue = null,
         IEnumerable<ConsulUser>? users = null,
-        string? headline = null
+        string? headline = null,
+        IEnumerable<NamedObject>? objects = null,
+        string? datacenter = null,
+        [CallerLineNumber] int call = 0
     );
 }
 
@@ -60,7 +64,9 @@ internal abstract class DatacenterRisk : RiskRule
     public sealed override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
-            Check(datacenter, report);
+            Check(datacenter, (severity, span, message, help, hosts, issue, users, headline, objects, _, call) =>
+                report(severity, span, message, help, hosts, issue, users, headline, objects, datacenter.Name, call)
+            );
     }
 
     protected abstract void Check(DatacenterChange datacenter, Report report);
@@ -96,6 +102,24 @@ public sealed record Risk(
 
     /// <summary>Who is affected. Empty if it is about the cluster itself.</summary>
     public ImmutableArray<ConsulUser> Users { get; init; } = [];
+
+    /// <summary>What it names besides hosts and users, such as the service and the tags of a look-up.</summary>
+    public ImmutableArray<NamedObject> Objects { get; init; } = [];
+
+    /// <summary>Null if its rule doesn't check each datacenter on its own.</summary>
+    public string? Datacenter { get; init; }
+
+    /// <summary>Which of its rule's conditions it reports. It is only valid within one run.</summary>
+    public int Cause { get; init; }
+
+    public Finding ToFinding()
+    {
+        NamedObject[] place = Datacenter is null ? [] : [new(ObjectKind.Datacenter, Datacenter)];
+        return new(Rule, Severity, Span, Message, Help)
+        {
+            Subject = new Subject { Hosts = Hosts, Objects = [.. place, .. Objects] },
+        };
+    }
 
     /// <summary>Order of a report: the worst first, then by position, rule and message.</summary>
     public static int Compare(Risk a, Risk b)

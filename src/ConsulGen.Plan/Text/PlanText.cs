@@ -89,26 +89,23 @@ public static class PlanText
     /// <summary>Risks that are a task for a person are left out, unless they block the plan.</summary>
     public static IEnumerable<PlanFinding> Findings(ChangePlan plan)
     {
-        var gist = new MessageGist(plan.Change);
         var risks = plan
             .Risks.Where(r => RiskCatalog.All[r.Rule].ManualTask is null || plan.Verdict == Verdict.Blocked)
             .ToList();
         foreach (var risk in risks.Where(r => !r.Users.IsEmpty))
-            yield return PlanFinding.WithHelp(ToFinding(risk)) with { NamesUsers = true };
+            yield return PlanFinding.WithHelp(risk.ToFinding()) with { NamesUsers = true };
         var others = risks
             .Where(r => r.Users.IsEmpty)
-            .GroupBy(r => (r.Rule, r.Severity, r.Span, gist.Extract(r.Message)))
-            .Select(similar => ToFinding(Merge([.. similar], plan.Change)));
+            .GroupBy(r => (r.Rule, r.Severity, r.Span, r.Cause, r.Issue, r.Help))
+            .SelectMany(similar => Merge([.. similar]), (_, risk) => risk.ToFinding());
         foreach (var finding in plan.Errors.Concat(others).Concat(plan.NewWarnings).OrderByDescending(f => f.Severity))
             yield return PlanFinding.WithHelp(finding);
         foreach (var (risk, reason, until) in plan.Accepted)
         {
             var note = ("accepted because", until is null ? reason : $"{reason} (until {until})");
             var label = "accepted " + Describe(risk.Severity);
-            yield return new PlanFinding(label, ToFinding(risk), note) { NamesUsers = !risk.Users.IsEmpty };
+            yield return new PlanFinding(label, risk.ToFinding(), note) { NamesUsers = !risk.Users.IsEmpty };
         }
-
-        static Finding ToFinding(Risk risk) => new(risk.Rule, risk.Severity, risk.Span, risk.Message, risk.Help);
     }
 
     /// <summary>Whether "Who is affected" comes first. An error in the inventory or the cluster is worse.</summary>
@@ -116,19 +113,18 @@ public static class PlanText
         findings.Exists(finding => finding.NamesUsers)
         && !findings.Exists(finding => finding is { NamesUsers: false, Finding.Severity: Severity.Error });
 
-    /// <summary>Turns risks that differ only in their hosts and numbers into one.</summary>
-    private static Risk Merge(List<Risk> similar, TopologyChange change)
+    /// <summary>Turns risks with the same cause, position and fix into one, if they are about other hosts.</summary>
+    private static List<Risk> Merge(List<Risk> similar)
     {
         var first = similar[0];
-        var datacenters = similar.SelectMany(ListDatacenters).Except(ListDatacenters(first));
+        var places = similar.SelectMany(risk => risk.Hosts, (risk, host) => (risk.Datacenter, host)).ToList();
+        var datacenters = similar.Select(risk => risk.Datacenter).Except([first.Datacenter]).OfType<string>();
         var hosts = similar.SelectMany(risk => risk.Hosts).Except(first.Hosts);
         var others = HostNames.Short(datacenters.Any() ? datacenters : hosts, maxNames: 4);
-        if (others == "")
-            return first with { Message = string.Join(' ', similar.Select(risk => risk.Message).Distinct()) };
-        return first with { Message = $"{first.Message} The same applies to {others}." };
-
-        IEnumerable<string> ListDatacenters(Risk risk) =>
-            change.Datacenters.Select(datacenter => datacenter.Name).Intersect(risk.Message.Split(' ', ',', '.'));
+        // Two risks for one host are about different things, such as two of its ports.
+        if (others == "" || places.Distinct().Count() < places.Count)
+            return [.. similar.DistinctBy(risk => risk.Message)];
+        return [first with { Message = $"{first.Message} The same applies to {others}." }];
     }
 
     /// <summary>

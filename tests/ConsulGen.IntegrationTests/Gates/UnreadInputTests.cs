@@ -36,10 +36,11 @@ public sealed class UnreadInputTests : IDisposable
 
         _repository.Write(path, text);
 
-        var report = Consulgen(1, "check --base HEAD --fail-on warning");
-        Assert.StartsWith($"Not checked: Export the hosts again after the change of {path}.", report);
+        var report = Consulgen(1, "check --base HEAD");
+        Assert.StartsWith("Blocked: The hosts from Ansible are out of date.", report);
+        Assert.Contains($"after the change of {path}.", report);
         Consulgen(0, Regex.Match(report, "Run `consulgen ([^`]*)`").Groups[1].Value);
-        Assert.DoesNotContain("Export the hosts again", Consulgen(0, "check --base HEAD"));
+        Assert.DoesNotContain("export-outdated", Consulgen(0, "check --base HEAD"));
         Assert.False(Directory.Exists(_repository["secrets"]));
     }
 
@@ -63,7 +64,7 @@ public sealed class UnreadInputTests : IDisposable
         Assert.Equal(sums, File.ReadAllText(_repository["hosts.json.sum"]));
 
         _repository.Write("ansible/group_vars/all.yml", "workers: 5\n");
-        Assert.StartsWith("Not checked: Export the hosts again", Consulgen(1, Gate));
+        Assert.StartsWith("Blocked: The hosts from Ansible", Consulgen(1, Gate));
 
         _repository.Write("ansible/hosts.ini", Hosts.Replace("10.0.0.3", "10.0.0.4"));
         Consulgen(0, "prepare --no-secrets");
@@ -86,7 +87,7 @@ public sealed class UnreadInputTests : IDisposable
         _repository.Write("ansible/hosts.ini", Hosts.Replace("10.0.0.", "10.9.0."));
         Commit();
 
-        Assert.StartsWith("Not checked: Export the hosts again", Consulgen(0, "check --base HEAD~2"));
+        Assert.StartsWith("Blocked: The hosts from Ansible", Consulgen(1, "check --base HEAD~2"));
     }
 
     [ConditionalFact("git")]

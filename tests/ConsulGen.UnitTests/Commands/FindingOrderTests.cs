@@ -25,12 +25,13 @@ public sealed class FindingOrderTests : IDisposable
     }
 
     [Fact]
-    public void build_has_one_line_for_the_age_unless_that_fails_it()
+    public void build_is_quiet_about_the_age_unless_that_fails_it()
     {
         string[] build = ["build", _scratch.Write("prod.yml", Old), "-o", _scratch["output"]];
 
-        var line = Assert.Single(Tool.Run(build).Out.TrimEnd().Split('\n'));
-        Assert.Matches(@":1:20: warning known-bad-release: Consul 1.22.7 has .*\. It is fixed upstream", line);
+        var quiet = Tool.Run(build);
+        Assert.Equal((0, ""), (quiet.ExitCode, quiet.Out));
+        Assert.DoesNotContain("warning", quiet.Error, StringComparison.Ordinal);
         Assert.Contains(
             "help: It is fixed upstream", Tool.Run([.. build, "--fail-on", "warning"]).Out, StringComparison.Ordinal);
     }

@@ -64,7 +64,6 @@ public sealed class RealClusterTests
     [InlineData("services: { nas: { address: 10.0.0.200, checks: [{ tcp: '10.0.0.200:111', interval: 30s }] } }")]
     [InlineData("agent: { telemetry: { prometheus_retention_time: 60s } }")]
     [InlineData("agent: { addresses: { https: 0.0.0.0, grpc: 127.0.0.1 } }")]
-    [InlineData("agent: { bootstrap_expect: null }")]
     public void an_ordinary_cluster_has_no_findings(string top) => Assert.Empty(Rules(Inventory(top)));
 
     [Fact]

@@ -75,7 +75,8 @@ public sealed class RulePageTests
         var compilation = page.IsAboutAgentFiles ? Lint(page.Good) : page.Compile(page.Good);
 
         Assert.Equal("", RulePage.Render(compilation.Findings));
-        Assert.NotNull(compilation.Build());
+        if (!page.IsAboutAgentFiles)
+            Assert.NotNull(compilation.Build());
     }
 
     private static Compilation Lint(string hcl) =>

@@ -35,7 +35,7 @@ public sealed class UpgradeRiskTests
             ],
             hops.Select(h => h.Split(": ")[0])
         );
-        Assert.StartsWith("1.10.12: Set `raft_protocol: 3`", hops[1], StringComparison.Ordinal);
+        Assert.Matches(@"^1\.10\.12: Consul 1\.9\.0 and later support .*\. Set `raft_protocol: 3`", hops[1]);
         Assert.Contains("Run `consul acl token list`", hops[2], StringComparison.Ordinal);
         Assert.Contains("`acl_default_policy` with `acl.default_policy`", hops[2], StringComparison.Ordinal);
         Assert.Matches(@"Move [^.]*`cert_file`[^.]* into `tls\.defaults`", hops[2]);

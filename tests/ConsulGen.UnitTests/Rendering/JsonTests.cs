@@ -47,7 +47,7 @@ public class JsonTests
         var schema = JsonNode.Parse(File.ReadAllText(Repository.PathOf("schemas/findings.schema.json")));
         var finding = schema?["properties"]?["findings"]?["items"]?["properties"]?.AsObject() ?? [];
         Assert.Equal(
-            ["path", "line", "column", "length", "severity", "rule", "message", "help", "fix"],
+            ["path", "line", "column", "length", "severity", "rule", "message", "help", "subject", "fix"],
             finding.Select(p => p.Key)
         );
         Assert.All(finding, p => Assert.NotNull(p.Value?["description"]));

@@ -307,6 +307,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             filters.Add(("services", ListValue.From(scrape.Selector.Services.Items)));
         if (!scrape.Selector.Tags.IsEmpty)
             filters.Add(("tags", ListValue.From(scrape.Selector.Tags.Items)));
+        filters.AddRange(scrape.Discovery.Entries.Select(entry => (entry.Key, entry.Value)));
         var searched = asked.Where(endpoint => scrape.Searches(endpoint.Datacenter));
         job.Add(("consul_sd_configs", new ListValue([.. searched.Select(endpoint => endpoint.For(filters))])));
         return new ScrapeConfig(scrape.Name, job)

@@ -32,6 +32,16 @@ public sealed class InventorySchema
     /// <summary>The parsed schema file, with its descriptions and examples.</summary>
     public static JsonElement File => ParsedFile.Value;
 
+    /// <summary>The names of the risks that <c>plan</c> reports.</summary>
+    public static IEnumerable<string> RiskNames
+    {
+        get
+        {
+            var risk = File.GetProperty("definitions").GetProperty("risk").GetProperty("properties");
+            return risk.GetProperty("accept").GetProperty("enum").EnumerateArray().Select(name => $"{name}");
+        }
+    }
+
     public JsonSchema Root { get; }
 
     /// <summary>The schema's description of the expected value. Null if it has none.</summary>

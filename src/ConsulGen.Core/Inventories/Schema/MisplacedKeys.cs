@@ -77,6 +77,11 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             "package install_from_repo",
             "Write `consul: { install: external, binary: /usr/bin/consul }`."
         ),
+        (
+            "policies",
+            "rules rule",
+            "Write the rules as a policy in `acl.policies`. Then list its name in `policies` of a token, role or app."
+        ),
         ("certificates", "auto_encrypt", "Write `tls: { clients: auto_encrypt }`."),
         (
             "agent_recovery",
@@ -109,6 +114,8 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             return null;
         if (FindHint(key) is { } hint)
             return hint;
+        if (mappingKey == "ui" && SuggestUiPlace(key) is { } place)
+            return place;
         if (key != written && Allows(key))
             return $"Did you mean `{key}`?";
         if (Allows(key + "_file"))
@@ -144,6 +151,18 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
 
     private string? FindHint(string key) =>
         Hints.FirstOrDefault(hint => Allows(hint.Beside) && hint.Keys.Split(' ').Contains(key)).Help;
+
+    /// <summary>The web UI has no listener of its own.</summary>
+    private static string? SuggestUiPlace(string key) =>
+        key switch
+        {
+            "port" or "ports" or "http_port" or "https_port" or "listen" =>
+                "The web UI uses the port of the HTTP API. Write `agent: { ports: { https: … } }`, or `http` without "
+                    + "TLS. For a port of its own, add a `site` with `listen`.",
+            "address" or "addr" or "bind" or "bind_addr" =>
+                "The web UI uses the address of the HTTP API. Write `agent: { client_addr: … }`.",
+            _ => null,
+        };
 
     /// <summary>For the keys of datacenters, roles and hosts that lack some indentation.</summary>
     private string? SuggestDeeperLevel(string key)
@@ -212,7 +231,9 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         if (mappingKey == "consul")
             return new MisplacedKeys(root, root, mapping, mappingKey: null).Suggest(written);
         var isSpecific = Allows("agent") && words.Contains('_', StringComparison.Ordinal);
-        return isSpecific && Find(root) is { } place ? $"Write `{Nest(place.Path)}` at the top instead." : null;
+        if (isSpecific && Find(root) is { } place)
+            return $"Write `{Nest(place.Path)}` at the top instead.";
+        return KeyOwners.Suggest(key);
 
         SchemaPlace? Find(JsonSchema start) =>
             SchemaPlace.ListFrom(start).FirstOrDefault(at => EndsWithWords(at.Path) && Fits(written, at.Schema));

@@ -29,6 +29,19 @@ public sealed partial class Relabeler(ScrapeJob job)
     /// <summary>Changes the labels of a target, whether the job keeps it or not.</summary>
     public void Relabel(ScrapeTarget target) => Apply(target, _rules.Where(rule => !IsFilter(rule)));
 
+    /// <summary>The groups that a rule's <c>replacement</c> names, and its <c>regex</c> lacks.</summary>
+    public IEnumerable<string> ListMissingGroups(MapValue rule)
+    {
+        var references = GroupReference().Matches(rule.Text("replacement") ?? "").Where(match => match.Value != "$$");
+        if (rule.Text("action") is not (null or "replace" or "labelmap") || !references.Any())
+            return [];
+        var names = references.Select(match => match.Groups["name"].Value);
+        return ParseRegex(rule) is { } regex ? names.Except(regex.GetGroupNames()) : [];
+    }
+
+    /// <summary>Whether a rule's <c>regex</c> matches a text. Null if only Go can read it.</summary>
+    public bool? Matches(MapValue rule, string text) => ParseRegex(rule)?.IsMatch(text);
+
     private static bool IsFilter(MapValue rule) =>
         rule.Text("action") is "keep" or "drop" or "keepequal" or "dropequal";
 

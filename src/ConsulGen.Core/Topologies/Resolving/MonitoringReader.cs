@@ -8,9 +8,13 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>Reads the inventory's <c>prometheus</c> block.</summary>
 internal static class MonitoringReader
 {
+    /// <summary>The keys of a job that belong to its <c>consul_sd_configs</c>.</summary>
+    private static readonly string[] DiscoveryKeys = ["allow_stale", "refresh_interval"];
+
     /// <summary>The keys of a job that Prometheus doesn't get as they are.</summary>
     private static readonly string[] OwnJobKeys =
     [
+        .. DiscoveryKeys,
         "consul_labels",
         "datacenters",
         "meta_labels",
@@ -123,6 +127,8 @@ internal static class MonitoringReader
         return new ScrapeJob(entry.Key, selector, entry.KeySpan)
         {
             ServiceNames = [.. job["services"].ListItems<ScalarValue>()],
+            TagNames = [.. job["tags"].ListItems<ScalarValue>()],
+            Discovery = MapValue.Sorted(job.Entries.Where(setting => DiscoveryKeys.Contains(setting.Key))),
             Datacenters = [.. job["datacenters"].ListItems<ScalarValue>()],
             ConsulLabels = new NameSet(labels),
             MetricsPath = job.Text("metrics_path"),

@@ -57,7 +57,8 @@ internal sealed class AclRuleNarrows : LintRule
                 rule.Span,
                 $"`{grant.Name.Truncate()}` can't write `{rule.Subject.Truncate()}`, "
                     + $"although {covering.First().Policy} allows it. This more specific rule of {policy} wins.",
-                "Remove one of the policies there, or change this rule to `write`."
+                "Remove one of the policies there, or change this rule to `write`.",
+                objects: [new(ObjectKind.AclResource, rule.Label!)]
             );
         }
     }

@@ -25,7 +25,8 @@ internal sealed class PolicyWritesState : LintRule
                     rule.Span,
                     $"The policy `{policy.Name.Truncate()}` can write below `{StatePrefix}`, where "
                         + $"deployments keep their lock and their records of hosts and objects.",
-                    $"Use another prefix, or add `key_prefix: {{ {StatePrefix}: read }}` to the policy."
+                    $"Use another prefix, or add `key_prefix: {{ {StatePrefix}: read }}` to the policy.",
+                    objects: [new(ObjectKind.AclResource, rule.Label!)]
                 );
         }
     }

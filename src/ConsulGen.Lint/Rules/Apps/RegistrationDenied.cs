@@ -20,7 +20,8 @@ internal sealed class RegistrationDenied : LintRule
                 app.Settings.Map("registers").Find(instance.Name)?.KeySpan ?? app.Span,
                 $"{user.ToString().Capitalize()} can't register `{instance.Name.Truncate()}`, because its token "
                     + $"lacks `write` on this service.",
-                $"Give {user} a policy with this right, in `policies`. `registers` grants nothing."
+                $"Give {user} a policy with this right, in `policies`. `registers` grants nothing.",
+                objects: [new(ObjectKind.App, app.Name), new(ObjectKind.Service, instance.Name)]
             );
         }
     }

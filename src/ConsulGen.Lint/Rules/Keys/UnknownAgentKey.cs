@@ -104,6 +104,8 @@ internal sealed class UnknownAgentKey : DeclaredKeyRule
             return $"Did you mean `{longer}`?";
         return paths.Count switch
         {
+            0 when AgentKeys.Instance.All.All(key => key.Name != visit.Entry.Key) =>
+                KeyOwners.Suggest(visit.Entry.Key) ?? Remove,
             0 or > 4 => Remove,
             1 => $"Move it to `{paths[0]}`.",
             _ => $"Move it to one of {string.Join(", ", paths.Select(p => $"`{p}`"))}.",

@@ -52,7 +52,8 @@ internal sealed class UpstreamDenied : MeshRule
         report(
             denied[0].Span,
             $"{called.Truncate()} rejects connections from {caller.Truncate()}, because {reason}.",
-            help
+            help,
+            objects: [new(ObjectKind.Caller, caller), new(ObjectKind.Service, called)]
         );
     }
 

@@ -9,6 +9,9 @@ internal sealed class MisspelledScrapeService : LintRule
     {
         if (topology.Monitoring is not { Jobs.IsEmpty: false } monitoring)
             return;
+        foreach (var job in monitoring.Jobs.Where(job => !job.TagNames.IsEmpty))
+            CheckTags(job, topology, report);
+
         var known = topology.Effects.Catalog.Names.ToList();
         foreach (var job in monitoring.Jobs)
             foreach (var name in job.ServiceNames.Where(name => !known.Contains(name.Text, job.Selector.NameComparer)))
@@ -31,6 +34,29 @@ internal sealed class MisspelledScrapeService : LintRule
                     );
             }
     }
+
+    private static void CheckTags(ScrapeJob job, Topology topology, Report report)
+    {
+        var catalog = topology.Effects.Catalog;
+        // If the inventory shows all instances, lookup-finds-nothing reports the job.
+        if (!topology.Datacenters.Any(datacenter => catalog.MayHaveUndeclaredMatch(datacenter.Name, job.Selector)))
+            return;
+        var instances = topology.Datacenters.SelectMany(datacenter => catalog.ListInstances(datacenter.Name));
+        var known = instances.SelectMany(instance => instance.Tags).Distinct().ToList();
+        foreach (var tag in job.TagNames.Where(tag => !known.Contains(tag.Text)))
+            if (known.Except(job.Selector.Tags.Items).FirstOrDefault(other => IsTagTypo(tag.Text, other)) is { } close)
+                report(
+                    tag.Span,
+                    $"No service of the inventory has the tag `{tag.Text.Truncate()}`, but the scrape job "
+                        + $"`{job.Name.Truncate()}` selects it.",
+                    $"Did you mean `{close.Truncate()}`? If an app sets this tag, declare that in its `registers`."
+                );
+    }
+
+    /// <summary>Short tags, and those with numbers such as <c>shard1</c>, differ in one character on purpose.</summary>
+    private static bool IsTagTypo(string tag, string other) =>
+        tag.Equals(other, StringComparison.OrdinalIgnoreCase)
+        || (other.Length > 4 && !other.Any(char.IsAsciiDigit) && Suggestion.IsOneEditAway(tag, other));
 
     /// <summary>The schema check reports a name with the characters of a pattern.</summary>
     private static bool IsTypo(string name, string suggestion) =>

@@ -30,6 +30,8 @@ internal sealed class TargetScrapedTwice : LintRule
                 duplicates = FindDuplicates(job, AssumeUndeclared(job, topology));
                 if (duplicates.Count > 0)
                     Warn("If a host has several services of this job, Prometheus scrapes the same address for each.");
+                else if ((duplicates = FindDuplicates(job, AssumeOnTwoHosts(job, topology))).Count > 0)
+                    Warn("If several hosts register the same `meta`, Prometheus probes the same address for each.");
             }
 
             void Warn(string problem)
@@ -118,6 +120,21 @@ internal sealed class TargetScrapedTwice : LintRule
         var names = job.Selector.Services.IsEmpty ? ["one", "other"] : job.Selector.Services.Items;
         var definition = MapValue.Derived(("tags", ListValue.From(job.Selector.Tags.Items)));
         return from name in names where !catalog.Declares(name) select new ServiceInstance(name, agent, definition);
+    }
+
+    /// <summary>One undeclared service on two hosts, if the job takes its targets only from services' meta.</summary>
+    private static IEnumerable<ServiceInstance> AssumeOnTwoHosts(ScrapeJob job, Topology topology)
+    {
+        var written = job.RelabelRules.Select(rule => rule.Text("target_label")).OfType<string>();
+        var read = job.RelabelRules.SelectMany(rule => rule["source_labels"]?.Texts() ?? []).ToList();
+        var discovered = read.Except(written.Except([TargetLabels.Endpoint])).ToList();
+        if (discovered.Count == 0 || !discovered.TrueForAll(IsMeta))
+            return [];
+        return from instance in AssumeUndeclared(job, topology).Take(1)
+               from agent in topology.Agents.Where(agent => agent.Datacenter == instance.Agent.Datacenter).Take(2)
+               select instance with { Agent = agent };
+
+        static bool IsMeta(string label) => label.StartsWith(TargetLabels.ServiceMeta, StringComparison.Ordinal);
     }
 
     private static string SuggestLabels(ScrapeJob job, NameSet different)

@@ -15,7 +15,8 @@ internal sealed class AclOff() : DatacenterRule(isForProduction: true)
                 open.Count == 1 ? open[0].Span : datacenter.Span,
                 $"{AgentNames.Describe(open, datacenter)} {(open.Count == 1 ? "runs" : "run")} without ACLs. "
                     + $"Anyone who can reach the API can {agents.Key.Describe()}.",
-                "Set `acl: true` at the top of the inventory. For a running cluster, `consulgen plan` shows the steps."
+                "Set `acl: true` at the top of the inventory. For a running cluster, `consulgen plan` shows the steps.",
+                cause: "acl.enabled"
             );
         }
 
@@ -25,7 +26,8 @@ internal sealed class AclOff() : DatacenterRule(isForProduction: true)
                     agent.SpanOf(agent.Acl.DefaultPolicy),
                     $"`default_policy` allows requests without a token. Anyone who can reach the API can "
                         + $"{access.Describe()}.",
-                    "Set `acl: { default_policy: deny }` when all clients have tokens."
+                    "Set `acl: { default_policy: deny }` when all clients have tokens.",
+                    cause: "default_policy"
                 );
         foreach (var agent in datacenter.Agents.Where(a => a.Acl.DeniesByDefault))
         {

@@ -13,7 +13,8 @@ internal sealed class GossipUnencrypted() : DatacenterRule(isForProduction: true
                 $"{AgentNames.Describe(plain, datacenter)} {(plain.Count == 1 ? "sends" : "send")} gossip without "
                     + $"encryption. Anyone on the network can read it and join the cluster.",
                 "Set `gossip: true` at the top of the inventory to turn on encryption. `consulgen secrets` creates "
-                    + "the key. For a running cluster, `consulgen plan` shows the steps."
+                    + "the key. For a running cluster, `consulgen plan` shows the steps.",
+                cause: "encrypt"
             );
         foreach (var agent in datacenter.Agents.Where(a => a.Gossip.HasKey))
         {
@@ -28,6 +29,7 @@ internal sealed class GossipUnencrypted() : DatacenterRule(isForProduction: true
         report(
             agent.SpanOf(agent.Config[key]),
             $"Agents still {verb} gossip without encryption.",
-            "Set `gossip: { verify: full }`. For a running cluster, `consulgen plan` shows the steps."
+            "Set `gossip: { verify: full }`. For a running cluster, `consulgen plan` shows the steps.",
+            cause: key
         );
 }

@@ -16,7 +16,8 @@ internal sealed class RpcUnencrypted() : DatacenterRule(isForProduction: true)
                 $"{AgentNames.Describe(plain, datacenter)} {(plain.Count == 1 ? "connects" : "connect")} to "
                     + $"servers without verified TLS. Attackers on the network can read and change tokens and data.",
                 "Set `tls: { verify: full }` at the top of the inventory. For a running cluster, `consulgen plan` "
-                    + "shows the steps."
+                    + "shows the steps.",
+                cause: "verify_outgoing"
             );
         var open = datacenter
             .Servers.Where(s => s.Tls.VerifyIncoming(TlsSettings.Rpc) is null && !plain.Contains(s))
@@ -27,7 +28,8 @@ internal sealed class RpcUnencrypted() : DatacenterRule(isForProduction: true)
                 $"{(open.Count == 1 ? $"{open[0].Name} accepts" : $"The servers in {datacenter.Name} accept")} "
                     + $"connections without a certificate. Anyone who can reach port {open[0].Ports.Server} can "
                     + $"send requests.",
-                "Set `tls: { verify: full }` when all agents have certificates."
+                "Set `tls: { verify: full }` when all agents have certificates.",
+                cause: "verify_incoming"
             );
         var trusting = datacenter
             .Agents.Where(a => a.Tls.VerifyServerHostname is null && !a.Automatic.RequestsConfiguration)
@@ -39,7 +41,8 @@ internal sealed class RpcUnencrypted() : DatacenterRule(isForProduction: true)
                 $"{AgentNames.Describe(trusting, datacenter)} {(trusting.Count == 1 ? "accepts" : "accept")} any "
                     + $"certificate of the CA as a server's, because `verify_server_hostname` is off. Whoever has a "
                     + $"client's certificate can join as a server, and gets all data and tokens.",
-                "Set `tls: { verify: full }` when each server's certificate has the name `server.DATACENTER.DOMAIN`."
+                "Set `tls: { verify: full }` when each server's certificate has the name `server.DATACENTER.DOMAIN`.",
+                cause: "verify_server_hostname"
             );
     }
 

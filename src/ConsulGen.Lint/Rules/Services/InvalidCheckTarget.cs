@@ -41,12 +41,6 @@ internal sealed class InvalidCheckTarget : LintRule
                     "doesn't begin with `http://` or `https://`",
                     $"Write `http://{url.Text.Truncate()}`, or use `https://`."
                 );
-            if (FindLiteral(check, "method") is { } method && method.Text.Any(char.IsAsciiLetterLower))
-                ReportFailure(
-                    method,
-                    "must be in capital letters",
-                    $"Write `{method.Text.Truncate().ToUpperInvariant()}`."
-                );
         }
 
         foreach (var key in Targets)

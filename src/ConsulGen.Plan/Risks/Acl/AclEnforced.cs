@@ -40,7 +40,8 @@ internal sealed class AclEnforced : RiskRule
                         + $"`default_policy: deny` in the same change. No tokens exist at that time, so agents "
                         + $"couldn't register, and DNS would return nothing.",
                     Phases,
-                    denying.Select(a => a.Name)
+                    denying.Select(a => a.Name),
+                    datacenter: datacenter.Name
                 );
             else if (denying is [var first, ..])
                 ReportDenying(datacenter, first, report);

@@ -25,7 +25,8 @@ internal sealed class AclsNeedUpgrade : RiskRule
                 $"With Consul {first.Agent.Version}, a deployment can't turn on ACLs in {datacenter.Name}. The first "
                     + "server that restarts answers \"ACL not found\", and is rolled back.",
                 $"First upgrade the servers to Consul {Feature.LegacyAclsGone.Since} or later.",
-                servers.Select(server => server.Name)
+                servers.Select(server => server.Name),
+                datacenter: datacenter.Name
             );
         }
     }

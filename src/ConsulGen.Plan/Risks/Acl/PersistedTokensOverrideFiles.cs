@@ -29,7 +29,8 @@ internal sealed class PersistedTokensOverrideFiles : RiskRule
                     + $"saved in `data_dir`, and overrides the configuration files.",
                 $"If you ever set it that way, run `consul acl set-agent-token {slots[0]} ''` and `consul reload` on "
                     + "each agent. Until then, don't delete the old token.",
-                agents.Select(a => a.Name)
+                agents.Select(a => a.Name),
+                datacenter: datacenter.Name
             );
         }
     }

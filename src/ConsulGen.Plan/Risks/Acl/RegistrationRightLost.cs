@@ -24,7 +24,8 @@ internal sealed class RegistrationRightLost : RiskRule
                     + $"`{service}`. Its health stops changing, and new instances stay out of the catalog.",
                 $"Keep `write` on `service \"{service}\"`, in this spelling. Or remove the service from `registers`.",
                 hosts.Select(host => host.Name),
-                users: [user]
+                users: [user],
+                objects: [new(ObjectKind.App, alike.Key.App), new(ObjectKind.Service, alike.Key.Service)]
             );
         }
     }

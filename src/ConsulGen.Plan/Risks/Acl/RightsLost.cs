@@ -42,7 +42,9 @@ internal sealed class RightsLost : RiskRule
             }
 
             var span = next.Span.Exists ? next.Span : old!.Span;
-            report(Severity.Warning, span, message, help, holders.Select(holder => holder.Place), users: users);
+            var resources = holders.SelectMany(holder => holder.ListChangedResources());
+            var places = holders.Select(holder => holder.Place);
+            report(Severity.Warning, span, message, help, places, users: users, objects: resources);
         }
 
         ReportRemovedLogins(change, report);

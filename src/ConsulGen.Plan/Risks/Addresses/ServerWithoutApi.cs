@@ -25,7 +25,8 @@ internal sealed class ServerWithoutApi : RiskRule
                     $"The HTTP API of {AgentCount.Describe(servers, "server")} in {datacenter.Name} is closed. The "
                         + "deployment can't check the cluster's health without it, so it refuses to run.",
                     "Open `ports.http` or `ports.https`. It is enough to listen on 127.0.0.1.",
-                    servers.Select(a => a.Name)
+                    servers.Select(a => a.Name),
+                    datacenter: datacenter.Name
                 );
         }
     }

@@ -61,7 +61,8 @@ internal sealed class AppRemoved : RiskRule
                         + $"({before} -> {Quantity.Format(remaining.Count, "host")} in {datacenter.Name}).",
                     "Check that the application no longer needs to run there, and stop it first.",
                     gone,
-                    users: [user]
+                    users: [user],
+                    datacenter: datacenter.Name
                 );
             }
         }

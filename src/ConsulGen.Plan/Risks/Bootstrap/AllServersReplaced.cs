@@ -23,7 +23,8 @@ internal sealed class AllServersReplaced : RiskRule
                 $"{AgentCount.Servers(old.Sum(s => s.Size), datacenter)} will be removed or replaced. The new servers "
                     + "would start without the data, so the deployment refuses this.",
                 SuggestSteps(datacenter),
-                old.Select(s => s.Name)
+                old.Select(s => s.Name),
+                datacenter: datacenter.Name
             );
         }
     }

@@ -32,7 +32,8 @@ internal sealed class BootstrapOnLiveDatacenter : RiskRule
                 $"`bootstrap` becomes true on {string.Join(", ", servers.Select(s => s.Name))}, but {datacenter.Name} "
                     + "already has servers. The cluster could get two leaders with different data.",
                 "Remove `bootstrap`. Only a new cluster needs it.",
-                servers.Select(s => s.Name)
+                servers.Select(s => s.Name),
+                datacenter: datacenter.Name
             );
         }
     }

@@ -34,7 +34,8 @@ internal sealed class UnsafeCombination : RiskRule
                     "Deploy each change separately.",
                     datacenter
                         .Agents.Where(a => datacenter.OldServer(a) is not null || datacenter.NewServer(a) is not null)
-                        .Select(a => a.Name)
+                        .Select(a => a.Name),
+                    datacenter: datacenter.Name
                 );
             else if (servers.Count > 0 && RestartsClients(datacenter) && withChangedBalancers.Contains(datacenter.Name))
                 report(
@@ -43,7 +44,8 @@ internal sealed class UnsafeCombination : RiskRule
                     $"Servers, clients and load balancers in {datacenter.Name} change at once. If something fails, the "
                         + "cause is hard to find.",
                     "Change the servers first, then the clients, then the load balancers.",
-                    [datacenter.Name]
+                    [datacenter.Name],
+                    datacenter: datacenter.Name
                 );
         }
     }

@@ -32,7 +32,8 @@ internal sealed class DatacentersChanged : RiskRule
                     (datacenter.New ?? datacenter.Old)?.Span ?? default,
                     $"{datacenter.Name} will be removed with its data. Requests to it will fail.{users}",
                     "Check that no application still uses it, such as in a DNS name.",
-                    datacenter.RemovedServers.Select(a => a.Name)
+                    datacenter.RemovedServers.Select(a => a.Name),
+                    datacenter: datacenter.Name
                 );
             else if (datacenter is { IsLive: false, New.Servers: { IsEmpty: false } servers })
             {
@@ -46,7 +47,8 @@ internal sealed class DatacentersChanged : RiskRule
                     $"{datacenter.Name} will be added. Its {connection}.",
                     "First allow this traffic in both directions. Afterwards, check "
                         + (isPeer ? "`consulgen status`." : "`consul members -wan` in each datacenter."),
-                    servers.Select(s => s.Name)
+                    servers.Select(s => s.Name),
+                    datacenter: datacenter.Name
                 );
             }
         }

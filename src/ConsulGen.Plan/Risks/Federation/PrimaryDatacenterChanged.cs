@@ -47,7 +47,8 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
                         + $"but doesn't get the keys, local tokens and auth methods of {from}. A service mesh gets a "
                         + "new root, and keeps trusting the old one.",
                     $"{keep} If it is lost, restore its backup. If you have none, accept this risk.",
-                    servers.Select(a => a.Name)
+                    servers.Select(a => a.Name),
+                    datacenter: datacenter.Name
                 );
             else
                 report(
@@ -57,7 +58,8 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
                         + $"{to}{reason}. Consul doesn't copy ACLs, intentions and configuration entries to the new "
                         + "primary, and the service mesh gets another CA.",
                     wereSeparate ? $"First {export}" : $"{keep} If it must change, first {export}",
-                    servers.Select(a => a.Name)
+                    servers.Select(a => a.Name),
+                    datacenter: datacenter.Name
                 );
         }
     }
@@ -82,7 +84,8 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
                     + "more, and mesh certificates expire.",
                 $"Keep {datacenter.Name}. Or promote another datacenter: set `agent.primary_datacenter` to its name, "
                     + "and accept this risk.",
-                orphans.Select(o => o.Name)
+                orphans.Select(o => o.Name),
+                datacenter: datacenter.Name
             );
         }
 

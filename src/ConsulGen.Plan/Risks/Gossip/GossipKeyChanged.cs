@@ -25,7 +25,8 @@ internal sealed class GossipKeyChanged : RiskRule
                         + "a keyring file, an agent that restarts during the rotation has only one of the keys, and "
                         + "can't gossip.",
                     "First deploy the inventory without `disable_keyring_file`. Change the key in a second change.",
-                    agents.Select(a => a.Name)
+                    agents.Select(a => a.Name),
+                    datacenter: datacenter.Name
                 );
         }
     }

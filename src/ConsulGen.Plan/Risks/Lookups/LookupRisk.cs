@@ -34,7 +34,8 @@ internal abstract class LookupRisk : RiskRule
                 loss.Help,
                 lookups.SelectMany(lookup => lookup.Hosts.Select(host => host.Name).DefaultIfEmpty(lookup.Datacenter)),
                 users: lookups.Select(lookup => lookup.User),
-                headline: WriteHeadline(lookups, change)
+                headline: WriteHeadline(lookups, change),
+                objects: changes.DistinctBy(CreateSimilarityKey).SelectMany(ListObjects)
             );
         }
     }
@@ -81,6 +82,24 @@ internal abstract class LookupRisk : RiskRule
         }
 
         return names;
+    }
+
+    /// <summary>The services that a look-up has found, its tags, and the apps that may no longer register.</summary>
+    private static IEnumerable<NamedObject> ListObjects(LookupChange lookup)
+    {
+        var target = lookup.New.Target;
+        var tags = target.Tags.Items.Concat(target.Selector?.Tags.Items ?? []);
+        var found = lookup.Old!.Answer.Instances;
+        // A query's tags aren't in its name.
+        if (target.Kind == TargetKind.Query || target.Subset != "")
+            tags = found.SelectMany(instance => instance.Tags);
+        var unregistered = lookup.New.Answer.Outcome == Outcome.Unregistered ? found : [];
+        return
+        [
+            .. found.Select(instance => new NamedObject(ObjectKind.Service, instance.Name)).Distinct(),
+            .. tags.Distinct().Select(tag => new NamedObject(ObjectKind.Tag, tag)),
+            .. unregistered.Select(i => i.App?.Name).OfType<string>().Select(a => new NamedObject(ObjectKind.App, a)),
+        ];
     }
 
     private static ConsulUser RemoveHostNames(ConsulUser user) =>

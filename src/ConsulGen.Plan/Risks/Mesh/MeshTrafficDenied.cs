@@ -50,10 +50,13 @@ internal sealed class MeshTrafficDenied : RiskRule
                     + $"in {Sentences.List(similar.Select(denial => denial.Datacenter))}{first.Reason}.",
                 first.Help + (users.Count == 1 ? "" : " Do the same for each caller."),
                 similar.SelectMany(d => d.Call.Hosts.Select(host => host.Name).DefaultIfEmpty(d.Datacenter)),
-                users: users
+                users: users,
+                objects: [new(ObjectKind.Service, first.Call.Called), .. users.Select(ToCaller)]
             );
         }
     }
+
+    private static NamedObject ToCaller(ConsulUser user) => new(ObjectKind.Caller, user.Name);
 
     private static IEnumerable<Denial> FindDenials(DatacenterChange datacenter, TopologyChange change)
     {

@@ -81,7 +81,8 @@ internal sealed class RightsWidened : RiskRule
                 $"{Sentences.List(users).Capitalize()} will get {holders.Key}.",
                 "Give each user its own token, with only the rights that it needs.",
                 holders.Select(holder => holder.Place),
-                users: users
+                users: users,
+                objects: holders.SelectMany(holder => holder.ListChangedResources())
             );
         }
     }

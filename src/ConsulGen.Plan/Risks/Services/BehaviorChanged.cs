@@ -212,7 +212,8 @@ internal sealed class BehaviorChanged : RiskRule
                         first.SpanOf(loss.Keys),
                         $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will {loss.Consequence}",
                         loss.Help,
-                        agents.Select(a => a.Name)
+                        agents.Select(a => a.Name),
+                        datacenter: datacenter.Name
                     );
             }
     }

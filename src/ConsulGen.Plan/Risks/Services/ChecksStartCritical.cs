@@ -15,6 +15,7 @@ internal sealed class ChecksStartCritical : RiskRule
     public override void Check(TopologyChange change, Report report)
     {
         CheckSidecars(change, report);
+        ReloadBugs.Check(change, report);
         var gaps = change.Pairs.Instances.Select(FindGap).OfType<Gap>().ToList();
         if (gaps.Count == 0)
             return;

@@ -29,7 +29,8 @@ internal sealed class EnvoyTooOld : RiskRule
                         ? $"Before the upgrade, run Envoy {both}, which both Consul releases support."
                         : $"No Envoy release works with both Consul {old} and {next}. Upgrade to a Consul release "
                             + $"between them first, then upgrade Envoy, then Consul again.",
-                    agents.Select(a => a.Name)
+                    agents.Select(a => a.Name),
+                    datacenter: datacenter.Name
                 );
             }
     }

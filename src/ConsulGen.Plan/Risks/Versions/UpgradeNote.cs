@@ -266,14 +266,17 @@ public sealed record UpgradeNote(
     public bool IsNeeded(UpgradeHop hop, Datacenter old, Topology topology) =>
         hop.Crosses(Release.Since) && (old.Agents.Any(Affects) || AffectsCluster(topology));
 
-    /// <summary>Sentences with the preparations for a hop, and the keys that it renames or removes.</summary>
+    /// <summary>The preparations for a hop, each after its cause, and the keys that it renames or removes.</summary>
     /// <param name="old">The datacenter before the first hop.</param>
     public static IEnumerable<string> For(
         UpgradeHop hop,
         Datacenter old,
         Topology topology,
         ImmutableArray<AgentKey> keys
-    ) => All.Where(note => note.IsNeeded(hop, old, topology)).Select(note => note.Help).Concat(ForKeys(hop, keys));
+    ) =>
+        All.Where(note => note.IsNeeded(hop, old, topology))
+            .Select(note => $"{note.Consequence} {note.Help}")
+            .Concat(ForKeys(hop, keys));
 
     /// <summary>Sentences about the keys that a hop renames or removes.</summary>
     public static IEnumerable<string> ForKeys(UpgradeHop hop, ImmutableArray<AgentKey> keys)

@@ -33,7 +33,8 @@ internal sealed class UpgradeSkipsVersions : RiskRule
                         servers.First().SpanOf("consul.version"),
                         $"ConsulGen doesn't know the steps from Consul {from} to {to}.",
                         $"Upgrade to {ConsulVersion.Oldest} as Consul's documentation says. Then use the plan.",
-                        servers.Select(s => s.Name)
+                        servers.Select(s => s.Name),
+                        datacenter: datacenter.Name
                     );
                     continue;
                 }
@@ -53,7 +54,8 @@ internal sealed class UpgradeSkipsVersions : RiskRule
                         + $"{from} to {to} in one step. The supported path is "
                         + $"{from} -> {string.Join(" -> ", hops.Select(hop => hop.To))}.",
                     $"Use one change per release on this path, servers before clients.{string.Concat(notes)}",
-                    servers.Select(s => s.Name)
+                    servers.Select(s => s.Name),
+                    datacenter: datacenter.Name
                 );
             }
         }

@@ -27,7 +27,8 @@ internal sealed class UpgradeToBadRelease : RiskRule
                         + $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name}: {issue.Consequence}",
                     issue.Fix(agents[0].Agent, next, change.New),
                     agents.Select(a => a.Name),
-                    issue
+                    issue,
+                    datacenter: datacenter.Name
                 );
 
             // Clients keep their old version until all servers have the new one, so some bugs depend on the old
