@@ -41,7 +41,7 @@ runs:
       env:
         CONSULGEN_FROM_SOURCE: ${{ inputs.from-source }}
       run: '"$GITHUB_ACTION_PATH/packaging/ci/github-prepare"'
-    - uses: actions/setup-dotnet@v5
+    - uses: actions/setup-dotnet@v6
       if: ${{ steps.source.outputs.needs-sdk == 'true' }}
       with:
         global-json-file: ${{ github.action_path }}/global.json
@@ -49,7 +49,7 @@ runs:
     - name: Restore the built program
       id: cache
       if: ${{ steps.source.outputs.cache-key }}
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with:
         path: ${{ runner.temp }}/consulgen-cache
         key: ${{ steps.source.outputs.cache-key }}
@@ -82,7 +82,7 @@ runs:
         ${{ !cancelled() && steps.check.outputs.reports && steps.source.outputs.cache-key &&
         steps.cache.outputs.cache-hit != 'true' &&
         (github.event_name == 'push' || github.event_name == 'pull_request') }}
-      uses: actions/cache/save@v5
+      uses: actions/cache/save@v6
       with:
         path: ${{ runner.temp }}/consulgen-cache
         key: ${{ steps.source.outputs.cache-key }}

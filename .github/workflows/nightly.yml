@@ -37,13 +37,13 @@ jobs:
     timeout-minutes: 360
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with: { global-json-file: global.json }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: { init-shell: none }
       - name: Download Consul
         run: .ci/download-consul "$RUNNER_TEMP/consul" ${{ matrix.versions }}
@@ -79,14 +79,14 @@ jobs:
     timeout-minutes: 60
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with: { global-json-file: global.json }
       # With an older Python, pip would silently choose an older Ansible.
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with: { python-version: 3.x, check-latest: true }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: { init-shell: none }
       - name: Install Ansible
         env: { PIP_PRE: "${{ matrix.pre }}" }
@@ -113,9 +113,9 @@ jobs:
     timeout-minutes: 120
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with: { global-json-file: global.json }
       # Coverlet must find the sources, whose paths a build in CI replaces.
       - run: CI=false dotnet build -p:RestoreLockedMode=true
@@ -126,8 +126,8 @@ jobs:
     timeout-minutes: 15
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with: { global-json-file: global.json }
       - run: .ci/check nuget_audit

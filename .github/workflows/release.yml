@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-24.04
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - name: Compare the tag with the version
         run: |
           grep -qF "<Version>${GITHUB_REF_NAME#release-}</Version>" Directory.Build.props
@@ -34,9 +34,9 @@ jobs:
     strategy:
       matrix:
         include:
-          # Older systems can't run what is linked on newer ones.
-          - { system: linux-x64, runtime: linux-x64, machine: ubuntu-22.04 }
-          - { system: linux-arm64, runtime: linux-arm64, machine: ubuntu-22.04-arm }
+          # Older systems can't run what is linked on newer ones, so the image decides the oldest glibc.
+          - { system: linux-x64, runtime: linux-x64, machine: ubuntu-24.04, image: "ubuntu:22.04" }
+          - { system: linux-arm64, runtime: linux-arm64, machine: ubuntu-24.04-arm, image: "ubuntu:22.04" }
           - system: linux-musl-x64
             runtime: linux-musl-x64
             machine: ubuntu-24.04
@@ -47,13 +47,18 @@ jobs:
     defaults:
       run: { shell: bash }
     steps:
-      - name: Install the linker
-        if: ${{ matrix.image }}
+      - name: Install the linker on Ubuntu
+        if: ${{ startsWith(matrix.image, 'ubuntu') }}
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends binutils ca-certificates curl gcc git libc6-dev libicu70 zlib1g-dev
+      - name: Install the linker on Alpine
+        if: ${{ contains(matrix.image, 'alpine') }}
         shell: sh
         run: apk add --no-cache bash build-base clang git openssl zlib-dev
-      - uses: actions/checkout@v5
-      - uses: actions/setup-dotnet@v5
-        if: ${{ !matrix.image }}
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
+        if: ${{ !contains(matrix.image, 'alpine') }}
         with: { global-json-file: global.json }
       - name: Build the program
         env:
@@ -83,12 +88,12 @@ jobs:
           grep -q '^gosip:' trial/typo.yml
           binary/consulgen lint --fix trial/typo.yml
           cmp trial/prod.yml trial/typo.yml
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.system }}
           path: binary/
           if-no-files-found: error
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: ${{ runner.os != 'Windows' }}
         with:
           name: tool-${{ matrix.system }}
@@ -100,12 +105,12 @@ jobs:
     runs-on: ubuntu-24.04
     permissions: { contents: write, packages: write, id-token: write, attestations: write }
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
         with: { global-json-file: global.json }
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with: { path: binaries, pattern: '{linux,macos,windows}-*' }
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with: { path: release, pattern: tool-*, merge-multiple: true }
       - name: Make the packages
         run: |
@@ -114,9 +119,9 @@ jobs:
           CONSULGEN=$PWD/binaries/linux-x64/consulgen packaging/release binaries release
           packaging/tool release
           packaging/sums release
-      - uses: actions/attest-build-provenance@v3
+      - uses: actions/attest-build-provenance@v4
         with: { subject-checksums: release/SHA256SUMS }
-      - uses: actions/attest-sbom@v3
+      - uses: actions/attest-sbom@v4
         with:
           subject-checksums: release/SHA256SUMS
           sbom-path: packaging/consulgen.cdx.json
@@ -144,13 +149,15 @@ jobs:
           # Names of images have no capital letters.
           echo "name=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_OUTPUT"
           echo "version=${GITHUB_REF_NAME#release-}" >>"$GITHUB_OUTPUT"
-      - uses: docker/setup-buildx-action@v3
-      - uses: docker/login-action@v3
+      # The image for ARM runs apt-get.
+      - run: sudo apt-get update && sudo apt-get install -y qemu-user-static
+      - uses: docker/setup-buildx-action@v4
+      - uses: docker/login-action@v4
         with:
           registry: ghcr.io
           username: ${{ github.actor }}
           password: ${{ github.token }}
-      - uses: docker/build-push-action@v6
+      - uses: docker/build-push-action@v7
         id: push
         with:
           context: image
@@ -160,7 +167,7 @@ jobs:
           tags: |
             ${{ steps.image.outputs.name }}:${{ steps.image.outputs.version }}
             ${{ steps.image.outputs.name }}:latest
-      - uses: actions/attest-build-provenance@v3
+      - uses: actions/attest-build-provenance@v4
         with:
           subject-name: ${{ steps.image.outputs.name }}
           subject-digest: ${{ steps.push.outputs.digest }}

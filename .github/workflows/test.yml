@@ -18,14 +18,14 @@ jobs:
     timeout-minutes: 90
     permissions: { contents: read }
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with: { global-json-file: global.json }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
       # .ci/install installs ansible-lint and actionlint with it.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: { init-shell: none }
       - name: Download the Consul release that init recommends
         run: .ci/download-consul "$RUNNER_TEMP/consul" recommended
@@ -53,9 +53,9 @@ jobs:
       matrix:
         machine: [windows-2025, macos-15]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with: { global-json-file: global.json }
       - run: dotnet run --project src/ConsulGen.Cli -- build inventories/production.yml
       - name: Check that the bundle has the committed bytes

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul;
+
 namespace ConsulGen.Regenerate;
 
 /// <summary>The values that the engine shares with the C#. It needs most of them before it reads a bundle.</summary>
@@ -15,5 +17,11 @@ internal static class EngineConstants
         NEWEST_ANSIBLE = ({AnsibleVersion.NewestTested.Major}, {AnsibleVersion.NewestTested.Minor})  # AnsibleVersion
         RESTART_PERCENT = {RestartBatches.Share}  # RestartBatches
 
+        # The first version with each kind of config entry, from AllowedValues. With +ent, only Enterprise has the kind.
+        ENTRY_KINDS = {"{\n" + string.Concat(AllowedValues.ConfigEntryKinds.All.Select(FormatKind)) + "}"}
+
         """";
+
+    private static string FormatKind(string kind) =>
+        $"    \"{kind}\": \"{AllowedValues.ConfigEntryKinds.NextWith(kind, ConsulVersion.Oldest)}\",\n";
 }

@@ -43,7 +43,12 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         List<(string, Value)> deploy = [("api", ScalarValue.From(url))];
         if (settings.Url is { Scheme: "http", IsLoopback: false })
             deploy.Add(("allow_http", ScalarValue.From(true)));
-        var hosts = ClusterInventory.AddDeploy(ClusterInventory.DescribeMembers(cluster), deploy);
+        var hosts = ClusterInventory.DescribeMembers(cluster);
+        // The socket of `consulgen exec` is gone when that command ends.
+        if (settings.Socket?.Contains("/consulgen-exec-", StringComparison.Ordinal) is true)
+            context.Note("To deploy this inventory, set `deploy.api` to the address of the cluster's API.");
+        else
+            hosts = ClusterInventory.AddDeploy(hosts, deploy);
         hosts = ClusterInventory.AddIdentity(hosts, new(InventoryId.Choose(options.Output), ReadIds(client, primary)));
         return Finish(ClusterInventory.Create(hosts, "Imported by consulgen.\n", live), live);
 

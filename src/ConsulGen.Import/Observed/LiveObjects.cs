@@ -144,7 +144,10 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
 
     private void ReadPolicies(string query)
     {
-        var listed = List("the policies", "acl/policies" + query).Where(policy => !IsBuiltIn(policy["ID"]));
+        // The policy of `consulgen exec` is gone when that command ends.
+        var listed = List("the policies", "acl/policies" + query).Where(policy =>
+            !IsBuiltIn(policy["ID"]) && !$"{policy["Name"]}".StartsWith("consulgen-exec-", StringComparison.Ordinal)
+        );
         foreach (var policy in List("the policies", [.. listed.Select(p => $"acl/policy/{p["ID"]}{query}")]))
         {
             var name = $"{policy["Name"]}";

@@ -25,6 +25,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
         acl: {}
         firewall: nftables
         dns_forward: unbound
+        lint: { ignore: { api-unencrypted: the clients of the test use plain HTTP, default-token-exposed: a lab } }
         datacenters:
           dc1:
             servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }

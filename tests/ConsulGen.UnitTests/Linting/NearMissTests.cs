@@ -34,14 +34,19 @@ public sealed class NearMissTests
         );
 
     [Theory]
-    [InlineData(20, 2, "1.28 to 1.31")]
-    [InlineData(20, 3, "1.28 to 1.33")]
-    [InlineData(21, 1, "1.28 to 1.33")]
-    [InlineData(21, 2, "1.31 to 1.33")]
-    [InlineData(22, 1, "1.32 to 1.35")]
-    [InlineData(22, 7, "1.33 to 1.35")]
-    public void a_patch_of_consul_changes_the_envoy_releases(int minor, int patch, string expected) =>
-        Assert.Equal(expected, EnvoyVersions.For(new(1, minor, patch))?.ToString());
+    [InlineData("1.7.3", null)]
+    [InlineData("1.15.0", "1.21 to 1.24")]
+    [InlineData("1.15.11", "1.22 to 1.28")]
+    [InlineData("1.20.2", "1.28 to 1.31")]
+    [InlineData("1.21.1", "1.28 to 1.33")]
+    [InlineData("1.21.2", "1.31 to 1.33")]
+    [InlineData("1.22.2", "1.33 to 1.35")]
+    [InlineData("2.0.0", "1.34 to 1.37")]
+    [InlineData("2.1.0", "1.36 to 1.39")]
+    [InlineData("2.1.1", "1.36 to 1.40")]
+    [InlineData("3.0.0", null)]
+    public void a_patch_of_consul_changes_the_envoy_releases(string version, string? expected) =>
+        Assert.Equal(expected, EnvoyVersions.For(ConsulVersion.Parse(version)!.Value)?.ToString());
 
     private static ImmutableArray<Finding> Lint(string keys, string value)
     {

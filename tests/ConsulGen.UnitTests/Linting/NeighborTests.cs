@@ -239,25 +239,15 @@ public sealed class NeighborTests
     }
 
     [Theory]
-    [InlineData("2.0.3", true)]
-    [InlineData("2.0.0", false)]
-    public void a_newer_key_says_whether_the_source_was_compared(string version, bool hasDoubt)
+    [InlineData("2.0.2", "token_dirs: /a", false)]
+    [InlineData("2.0.3", "token_dirs: /a", true)]
+    [InlineData("2.0.3", "limits: { rpc_max_header_bytes: 1024 }", false)]
+    [InlineData("2.0.4", "limits: { rpc_max_header_bytes: 1024 }", true)]
+    [InlineData("2.1.1", "limits: { http_max_request_body_size: 2097152 }", true)]
+    [InlineData("2.1.1", "global_registry: { enabled: true }", false)]
+    public void a_key_of_consul_2_starts_with_its_release(string version, string key, bool isKnown)
     {
-        var yaml = WithAgent("token_dirs: /a").Replace("2.1.1", version, StringComparison.Ordinal);
-        var finding = Inputs.Findings(yaml).First(finding => finding.Rule == "agent-key-version");
-        Assert.Equal(hasDoubt, finding.Message.Contains("hasn't compared", StringComparison.Ordinal));
-    }
-
-    [Theory]
-    [InlineData("2.1.1", true)]
-    [InlineData("1.22.7", false)]
-    public void an_unknown_key_says_whether_the_source_was_compared(string version, bool hasDoubt)
-    {
-        var yaml = Federated
-            .Replace("2.1.1", version, StringComparison.Ordinal)
-            .Replace("agent: {", "agent: { wibble_wobble: 1,", StringComparison.Ordinal);
-        var finding = Inputs.Findings(yaml).Single(finding => finding.Rule == "unknown-agent-key");
-        Assert.Equal(Severity.Error, finding.Severity);
-        Assert.Equal(hasDoubt, finding.Message.Contains("hasn't compared", StringComparison.Ordinal));
+        var findings = Inputs.Findings(WithAgent(key).Replace("2.1.1", version, StringComparison.Ordinal));
+        Assert.Equal(isKnown, findings.All(finding => finding.Rule != "agent-key-version"));
     }
 }

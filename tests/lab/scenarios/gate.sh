@@ -82,7 +82,7 @@ succeeds launch destroy --confirm prod
 says 'The data of web1, web2 is in'
 cd && rm -r secrets bundles
 edit '/server[23]:/d' '/web2:/d' '/^\(backup\|gossip\|tls\):/d' '/^config_entries/,+1d' \
-    's/^acl:.*/federation: none/' \
+    's/^acl:.*/acl: false\nfederation: none/' \
     '$a\  dc2: { servers: { hosts: { far1: { address: 10.2.0.1 } } } }'
 prepare
 succeeds launch apply --yes --new-cluster

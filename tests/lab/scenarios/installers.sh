@@ -115,7 +115,7 @@ fails 'lacks service "cache": write' run_apply
 mv taken.yml prod.yml
 
 title 'take over the CA'
-sed -i 's/^tls: .*/tls: true/' prod.yml
+sed -i 's/^tls: .*/tls: { certificates: generated }/' prod.yml
 succeeds consulgen secrets prod.yml --from ../pki
 succeeds run_apply
 

@@ -151,6 +151,8 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             ("scheme", port),
             ("params", MapValue.InOrder(("format", ListValue.From(["prometheus"])))),
         };
+        if (agents.Exists(agent => agent.IsServer && agent.Version.Has(Feature.LeafCertificateMetrics)))
+            job.Add(("metric_relabel_configs", new ListValue([Relabel.DropTestCertificates()])));
         AddToken(job, ScrapeToken.FileFor(monitoring, agents[0]));
         if (port != "https")
             return job;

@@ -73,6 +73,12 @@ internal static class Relabel
         return Filter("drop", [Service, TargetLabels.Endpoint], regex);
     }
 
+    /// <summary>
+    /// Drops the series of the certificates with which <c>consulgen status</c> tests the mesh CA. Each has a new name.
+    /// </summary>
+    public static MapValue DropTestCertificates() =>
+        Filter("drop", ["__name__", "service"], ".*_leaf_certs_.*;consulgen-.*");
+
     /// <summary>Sets a label to a literal text. In a replacement, <c>$</c> would begin a group.</summary>
     public static MapValue Set(string to, string text) =>
         MapValue.InOrder(("target_label", to), ("replacement", text.Replace("$", "$$", StringComparison.Ordinal)));

@@ -19,6 +19,9 @@ public sealed record EntryKey(string Path, string Type, FirstReleases Since)
     /// </summary>
     public bool IsEnterprise { get; init; }
 
+    /// <summary>The first release that no longer has the key. Null if the newest one has it.</summary>
+    public ConsulVersion? Removed { get; init; }
+
     public string Name { get; } = Path[(Path.LastIndexOf('.') + 1)..];
 
     /// <summary>The prefix of the keys in its value. Null if there are none, or if it accepts any keys.</summary>
@@ -125,6 +128,9 @@ public sealed class EntryKeys
         static EntryKey ReadKey(JsonProperty row) =>
             new(row.Name, Text(row.Value, "type"), FirstReleases.Parse(Text(row.Value, "since")))
             {
+                Removed = row.Value.TryGetProperty("removed", out var removed)
+                    ? ConsulVersion.Parse(removed.GetString()!)
+                    : null,
                 IsEnterprise = row.Value.TryGetProperty("enterprise", out _),
                 UnderscoresSince = row.Value.TryGetProperty("underscores_since", out var releases)
                     ? FirstReleases.Parse(releases.GetString() ?? "")

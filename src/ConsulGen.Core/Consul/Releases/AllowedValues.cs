@@ -55,6 +55,12 @@ public sealed class AllowedValues
         ("vault", Oldest, null)
     );
 
+    /// <summary>Source: agent/featuregate/feature_register.go.</summary>
+    public static readonly AllowedValues FeatureGates = new(
+        ("api-gateway-upstream-routing", "2.1.0", null),
+        ("localized-dns", "2.1.0", null)
+    );
+
     /// <summary>Source: CHANGELOG 1.2.0.</summary>
     public static readonly AllowedValues DownPolicies = new(
         ("allow", Oldest, null),

@@ -7,7 +7,6 @@ public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : I
     public static readonly ConsulVersion Oldest = new(1, 1, 0);
 
     /// <summary>The newest release that ConsulGen knows. Later ones are treated like this one.</summary>
-    /// <remarks>Neither the source nor the notes of 2.1.1 were found. Its keys are assumed to be as in 2.1.0.</remarks>
     public static readonly ConsulVersion Newest = new(2, 1, 1);
 
     /// <summary>
@@ -16,12 +15,9 @@ public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : I
     /// </summary>
     public static readonly ConsulVersion Recommended = new(2, 1, 1);
 
-    /// <summary>The newest release whose source has been compared with the table of keys.</summary>
-    public static readonly ConsulVersion NewestCompared = new(2, 0, 0);
-
     /// <summary>What <c>docs/tested.md</c> says, in one sentence.</summary>
     public const string Tested =
-        "ConsulGen was tested with Consul 1.21.4 and 1.22.7, and only with a development build of 2.1.";
+        "ConsulGen is tested with trial builds of Consul 1.22.7 and 2.1.1, not with HashiCorp's binaries.";
 
     /// <summary>The page with the notes of each release, in both editions.</summary>
     public const string ReleaseNotes = "https://github.com/hashicorp/consul/releases";

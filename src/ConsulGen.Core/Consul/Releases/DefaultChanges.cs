@@ -145,10 +145,10 @@ public static class DefaultChanges
         new(
             "limits.http_max_request_body_size",
             NoLimit,
-            [(From("2.1.0+ent"), "524288")],
+            [(From("2.1.0"), "524288")],
             "The HTTP API rejects larger requests with status 413, such as a large configuration entry.",
             "Set `limits.http_max_request_body_size` to the size of your largest request, in bytes.",
-            "release notes 2.1.0"
+            "agent/http.go of 2.1.0"
         ),
     ];
 

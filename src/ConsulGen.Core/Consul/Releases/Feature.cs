@@ -76,7 +76,8 @@ public sealed class FirstReleases
         foreach (var release in _older)
             if (release >= version && (version.IsEnterprise || !release.IsEnterprise))
                 return release;
-        return General;
+        // Only Enterprise has it, and an older release of Enterprise would be a downgrade.
+        return General.IsEnterprise && General < version ? version.InEdition(General.Edition) : General;
     }
 
     public override string ToString() =>

@@ -17,21 +17,12 @@ internal sealed class AgentKeyVersion : DeclaredKeyRule
         // deprecated-agent-key reports keys that only cause a warning.
         if (key.ToleratedFrom is { } tolerated && visit.Version >= tolerated)
             return false;
-        // A patch can have added a key of the next minor version.
-        var mayHaveKey = visit.Version > ConsulVersion.NewestCompared && key.Since.FirstAfter(visit.Version).Patch == 0;
-        var (doubt, escape) = mayHaveKey
-            ? (
-                $" That holds up to Consul {ConsulVersion.NewestCompared}, but ConsulGen hasn't compared its keys with "
-                    + $"the source of {visit.Version}.",
-                " If your Consul has this key, add `agent-key-version: \"your reason\"` to `lint.ignore`."
-            )
-            : ("", "");
         if (!key.IsIntroducedAtOrBefore(visit.Version))
             report(
                 visit.Entry.KeySpan,
                 $"Consul {visit.Version} refuses to start, because `{visit.Name}` needs Consul "
-                    + $"{key.Since.FirstAfter(visit.Version)}.{doubt}",
-                OlderSpelling(key, visit.Entry.Value, visit.Version) + escape,
+                    + $"{key.Since.FirstAfter(visit.Version)}.",
+                OlderSpelling(key, visit.Entry.Value, visit.Version),
                 KeyRenames.FindFix(visit.Entry.KeySpan, topology)
             );
         else

@@ -47,14 +47,6 @@ internal sealed class UnknownAgentKey : DeclaredKeyRule
             var help = SuggestArguments(visit)
                 ?? ReplacedKeys.ReplacementFor(visit.Name)
                 ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit));
-            var isGuess = help == Remove || (!isTypo && help.StartsWith("Did you mean", StringComparison.Ordinal));
-            if (isGuess && visit.Version > ConsulVersion.NewestCompared)
-            {
-                message += $" That holds up to Consul {ConsulVersion.NewestCompared}, but ConsulGen hasn't compared "
-                    + $"its keys with the source of {visit.Version}.";
-                help += " If your Consul has this key, add `unknown-agent-key: \"your reason\"` to `lint.ignore`.";
-            }
-
             var fix = isSure ? visit.Rename(close!) : null;
             report(visit.Entry.KeySpan, message, help, fix, mayBeNew: visit.IsNewerConsul && !isTypo);
         }

@@ -10,9 +10,9 @@ namespace ConsulGen.Lint;
 /// <param name="Prefix">As for <see cref="EntryKeys.GetChildren"/>.</param>
 internal sealed record EntryField(WrittenEntry Written, MapValue Parent, Entry Entry, string Prefix)
 {
-    /// <summary>Its row in the table of keys, for any release. Null if it has none.</summary>
+    /// <summary>Its row in the table of keys, for the agent's release or a later one. Null if it has none.</summary>
     public EntryKey? Key { get; } =
-        EntryKeys.Instance.GetChildren(Prefix).FirstOrDefault(key => EntryKeys.IsSpelling(Entry.Key, key.Name));
+        ListKeys(Prefix, Written.Agent.Version).FirstOrDefault(key => EntryKeys.IsSpelling(Entry.Key, key.Name));
 
     public string Kind => Written.Fields.Kind;
 
@@ -57,9 +57,12 @@ internal sealed record EntryField(WrittenEntry Written, MapValue Parent, Entry E
         return fields.SelectMany(field => field.ListChildren().Prepend(field));
     }
 
+    private static IEnumerable<EntryKey> ListKeys(string prefix, ConsulVersion version) =>
+        EntryKeys.Instance.GetChildren(prefix).Where(key => key.Removed is not { } removed || version < removed);
+
     private static List<string> ListValidKeys(string prefix, ConsulVersion version) =>
         [
-            .. from key in EntryKeys.Instance.GetChildren(prefix)
+            .. from key in ListKeys(prefix, version)
             where key.Since.Include(version.ClampedToNewest)
             select key.Name,
         ];

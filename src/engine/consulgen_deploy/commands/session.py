@@ -51,7 +51,7 @@ def run_session(run: Run) -> None:
         raise DeployError(f"No agent of {datacenter} answers: {list_names(causes, 3) or 'none can be reached'}.")
     transport = prefer_leader(run.connections, datacenter).transport
     with contextlib.ExitStack() as stack:
-        directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="consulgen-")))  # Its mode is 700.
+        directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="consulgen-exec-")))  # Mode 700.
         token = provide_token(run, datacenter, stack)
         variables = {**CLEARED, "CONSUL_HTTP_ADDR": run.options.api, "CONSUL_HTTP_TOKEN": token}
         if read_acls_are_off(run.connections, datacenter):

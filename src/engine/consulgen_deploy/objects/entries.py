@@ -15,7 +15,8 @@ from urllib.parse import urlencode
 
 from ..consul.api import Api, Json, Request, Response, call
 from ..model.bundle import Bundle
-from ..model.contract import fingerprint
+from ..model.constants import ENTRY_KINDS
+from ..model.contract import fingerprint, parse_version
 from ..model.errors import ApiError
 from .changes import Item
 from .fields import count_seconds, fingerprint_fields, flatten, fold
@@ -113,12 +114,21 @@ class ConfigEntries(ObjectKind):
         return {item.prune_name: fingerprint_fields(list_fields(stored[item.key])) for item in present}
 
     def read_foreign_replicated(self, scope: ScopeView, api: Api) -> dict[str, str]:
-        responses = api.send_with_any_token(*(call("GET", "config/{}", kind) for kind in REPLICATED_KINDS))
-        lists = [response.body for kind, response in zip(REPLICATED_KINDS, responses) if has_entry(kind, response)]
+        # A server logs an error for each kind that it doesn't know.
+        versions = {server.version for server in scope.bundle.contract.servers_in(scope.datacenter)}
+        kinds = [kind for kind in REPLICATED_KINDS if not versions or any(knows_kind(one, kind) for one in versions)]
+        responses = api.send_with_any_token(*(call("GET", "config/{}", kind) for kind in kinds))
+        lists = [response.body for kind, response in zip(kinds, responses) if has_entry(kind, response)]
         wanted = read_entries(scope.bundle, scope.datacenter)
         found = {name_entry(entry): entry for entries in lists for entry in entries or []}
         foreign = {name: entry for name, entry in found.items() if name not in wanted}
         return {f"{KIND}:{name}": fingerprint_fields(list_fields(entry)) for name, entry in foreign.items()}
+
+
+def knows_kind(version: str, kind: str) -> bool:
+    """Whether a Consul such as 2.1.1 or 1.21.4+ent has this kind of config entry."""
+    since = ENTRY_KINDS[kind]
+    return parse_version(version) >= parse_version(since) and (version.endswith("+ent") or not since.endswith("+ent"))
 
 
 def complete_entry_item(item: Item, wanted: Json | None, stored: Json | None, is_unreadable: bool) -> Item:

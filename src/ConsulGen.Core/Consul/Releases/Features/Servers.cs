@@ -122,4 +122,16 @@ public sealed partial class Feature
     /// <summary>The restart lock of <c>install.sh apply --restart-when-safe</c> supports this version.</summary>
     /// <remarks>The lab has run it with 1.15.11 and later.</remarks>
     public static readonly Feature RestartLock = new("1.15.0");
+
+    /// <summary>The HTTP API rejects a body that is larger than <c>limits.http_max_request_body_size</c>.</summary>
+    /// <remarks>agent/http.go of 2.1.0. The CHANGELOG says "Enterprise only", but both editions have it.</remarks>
+    public static readonly Feature RequestBodyLimit = new("1.21.19+ent, 2.1.0");
+
+    /// <summary>A mesh with a minimum of TLS 1.3, and no maximum, gives Envoy that version as its maximum.</summary>
+    /// <remarks>CHANGELOG 2.1.1 (24083).</remarks>
+    public static readonly Feature MeshMaximumFollowsMinimum = new("2.1.1");
+
+    /// <summary>An agent publishes two metric series for each mesh certificate in its cache.</summary>
+    /// <remarks>agent/leafcert/leafcert.go of 2.1.1.</remarks>
+    public static readonly Feature LeafCertificateMetrics = new("2.0.0");
 }

@@ -1,4 +1,4 @@
-"""Runs compare_agent_keys.py on a made-up program."""
+"""Runs compare_consul.py on a made-up program."""
 
 import contextlib
 import io
@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from compare_agent_keys import main
+from compare_consul import main
 
 SOURCE = """
 type decodeTarget struct {
@@ -52,11 +52,41 @@ ROWS: dict[str, dict[str, Any]] = {
     "cooks": {"type": "int", "since": "1.0.0", "aliases": ["chefs"]},
     **{path: {"type": name, "since": "1.0.0"} for path, name in TYPES.items()},
 }
+STRUCTS = """
+const (
+	Menu string = "menu"
+)
+
+type MenuEntry struct {
+	Dishes []Dish
+	Hash uint64
+}
+
+type Dish struct {
+	SidePrice int `alias:"side_price"`
+}
+
+func MakeConfigEntry() {
+	case Menu:
+		return &MenuEntry{}
+}
+"""
+ENTRY_ROWS = {path: {"since": "1.0.0"} for path in ("menu.dishes", "menu.dishes[].side_price")}
 
 
-def compare(rows: dict[str, dict[str, Any]], source: str = SOURCE) -> tuple[int, list[str]]:
+def compare(
+    rows: dict[str, dict[str, Any]], source: str = SOURCE, structs: str = STRUCTS, envoy: str = "1.12.3\n1.11.0\n"
+) -> tuple[int, list[str]]:
     """Returns the exit code and the printed lines for a checkout of version 1.5.2."""
-    files = {"version/VERSION": "1.5.2-dev\n", "agent/config/a.go": source, "table.json": json.dumps({"keys": rows})}
+    files = {
+        "version/VERSION": "1.5.2-dev\n",
+        "agent/config/a.go": source,
+        "agent/structs/a.go": structs,
+        "envoyextensions/xdscommon/ENVOY_VERSIONS": envoy,
+        "agent-keys.json": json.dumps({"keys": rows}),
+        "config-entry-keys.json": json.dumps({"keys": ENTRY_ROWS}),
+        "envoy-versions.json": json.dumps({"since": {"1.5.0": ["1.11", "1.12"], "1.6.0": ["1.12", "1.13"]}}),
+    }
     output = io.StringIO()
     with tempfile.TemporaryDirectory() as checkout:
         for name, text in files.items():
@@ -64,13 +94,13 @@ def compare(rows: dict[str, dict[str, Any]], source: str = SOURCE) -> tuple[int,
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text, encoding="utf-8")
         with contextlib.redirect_stdout(output), contextlib.redirect_stderr(output):
-            exit_code = main([checkout], Path(checkout, "table.json"))
+            exit_code = main([checkout], Path(checkout))
     return exit_code, output.getvalue().splitlines()
 
 
 class Comparison(unittest.TestCase):
     def test_a_matching_table_has_no_differences(self) -> None:
-        self.assertEqual(compare(ROWS), (0, ["Keys in Consul 1.5.2-dev: 8. Differences from table.json: 0."]))
+        self.assertEqual(compare(ROWS), (0, ["Differences between our tables and Consul 1.5.2-dev: 0."]))
 
     def test_it_prints_new_removed_and_changed_keys(self) -> None:
         source = SOURCE.replace('"timer"', '"clock"').replace("Locked *bool", "Locked *uint32")
@@ -98,6 +128,18 @@ class Comparison(unittest.TestCase):
         _, lines = compare({**ROWS, **{path: {"type": "bool", **row} for path, row in rows.items()}})
 
         self.assertEqual(lines[:-1], ["removed  backported"])
+
+    def test_it_compares_the_keys_of_entries_and_the_range_of_envoy(self) -> None:
+        _, lines = compare(ROWS, structs=STRUCTS.replace("SidePrice", "Tip"), envoy="1.13.0\n1.11.0\n")
+
+        self.assertEqual(
+            lines[:-1],
+            [
+                "new      entry menu.dishes[].tip",
+                "removed  entry menu.dishes[].sideprice",
+                "changed  Envoy: 1.11 to 1.12 -> 1.11 to 1.13",
+            ],
+        )
 
     def test_an_unknown_type_is_an_error(self) -> None:
         exit_code, lines = compare(ROWS, SOURCE.replace("*bool", "*locks.Bolt"))

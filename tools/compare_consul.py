@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""Compares agent-keys.json with a checkout of Consul, and prints the new, removed and changed keys.
+"""Compares our tables with a checkout of Consul: agents' keys, the keys of config entries, and the range of Envoy.
 
-Usage: tools/compare_agent_keys.py CHECKOUT
+Usage: tools/compare_consul.py CHECKOUT
 
-It reads version/VERSION and the structs in agent/config, and compares the names, types and aliases of the keys. It
-doesn't see defaults, roles or reloads. The exit code is 1 if there are differences, and 2 if it can't read the source.
+It reads the structs in agent/config and agent/structs. For agents, it compares the names, types and aliases of the
+keys, and for config entries the names. It doesn't see defaults, roles or reloads. The exit code is 1 if there are
+differences, and 2 if it can't read the source.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-TABLE = Path(__file__).resolve().parents[1] / "src/ConsulGen.Core/Consul/Releases/agent-keys.json"
+TABLES = Path(__file__).resolve().parents[1] / "src/ConsulGen.Core/Consul/Releases"
 
 ROOT_STRUCT = "decodeTarget"  # Consul decodes each file into it.
 # The table lists the keys of these structs only once, below `service` and `check`.
@@ -38,6 +39,10 @@ SIMPLE_TYPES = {
 }
 # Structs of other packages, with the file that declares each.
 FOREIGN_STRUCTS = {"consul.RaftBoltDBConfig": "agent/consul/config.go"}
+# Consul sets these fields of a config entry itself. Each is folded as by `fold`.
+INTERNAL_FIELDS = {"hash", "raftindex", "status"}
+# Only Consul writes the first kind, and only Enterprise accepts the second.
+SKIPPED_KINDS = {"bound-api-gateway", "inference-gateway"}
 
 Version = tuple[int, ...]
 
@@ -152,8 +157,7 @@ def create_field(name: str, go_type: str, tags: str) -> Field:
 
 def read_source(checkout: Path) -> dict[str, Key]:
     """Returns the keys that the checkout's agent decodes."""
-    files = [file for file in sorted((checkout / "agent/config").glob("*.go")) if not file.name.endswith("_test.go")]
-    types = GoTypes("\n".join(file.read_text(encoding="utf-8") for file in files))
+    types = GoTypes(read_package(checkout / "agent/config"))
     used_types = {field.go_type for fields in types.structs.values() for field in fields}
     for name in used_types.intersection(FOREIGN_STRUCTS):
         package = GoTypes((checkout / FOREIGN_STRUCTS[name]).read_text(encoding="utf-8"))
@@ -204,24 +208,90 @@ def list_differences(table: Mapping[str, Key], source: Mapping[str, Key]) -> lis
     return new + removed + changed
 
 
-def main(arguments: list[str], table: Path = TABLE) -> int:
+def read_package(directory: Path) -> str:
+    files = sorted(directory.glob("*.go"))
+    return "\n".join(file.read_text(encoding="utf-8") for file in files if not file.name.endswith("_test.go"))
+
+
+def fold(path: str) -> str:
+    """Returns one spelling for a key of a config entry, which Consul accepts in CamelCase and with underscores."""
+    return path.lower().replace("_", "")
+
+
+def list_entry_paths(types: GoTypes, go_type: str, path: str) -> Iterator[str]:
+    """Yields the folded paths below a value of this type. An embedded struct adds its keys to its parent."""
+    go_type = types.other_types.get(go_type, go_type).replace("*", "")
+    if go_type.startswith("[]"):
+        yield from list_entry_paths(types, go_type.removeprefix("[]"), path + "[]")
+    elif go_type.startswith("map[string]"):
+        yield from list_entry_paths(types, go_type.removeprefix("map[string]"), path + ".*")
+    for field in types.structs.get(go_type, []):
+        name = fold(field.key)
+        if name in INTERNAL_FIELDS or field.go_type.startswith("acl.") or field.key[:1].islower():
+            continue
+        if name:
+            yield f"{path}.{name}"
+        yield from list_entry_paths(types, field.go_type, f"{path}.{name}" if name else path)
+
+
+def compare_entry_keys(checkout: Path, rows: Mapping[str, Mapping[str, Any]], version: Version) -> list[str]:
+    """Returns the differences in the names of keys. Enterprise has more keys than the source shows."""
+    source = read_package(checkout / "agent/structs")
+    types = GoTypes(source)
+    constants = dict(re.findall(r'(?m)^\t(\w+) +(?:string +)?= "([a-z-]+)"$', source))
+    structs = {constants[name]: struct for name, struct in re.findall(r"case (\w+):\s+return &(\w+Entry)\{", source)}
+    if not structs:
+        raise SourceError("agent/structs has no function MakeConfigEntry.")
+    known = {fold(path): row for path, row in rows.items() if is_known_to(row, version)}
+    kinds = {path.partition(".")[0] for path in rows}
+    found = {path for kind in kinds & structs.keys() for path in list_entry_paths(types, structs[kind], kind)}
+    # Each kind accepts these two keys, even if its struct has no field for them.
+    found |= {f"{kind}.{key}" for kind in kinds for key in ("kind", "name")} & known.keys()
+    required = {path for path, row in known.items() if not row.get("enterprise")}
+    return [
+        *(f"new      entry {kind}" for kind in sorted(structs.keys() - kinds - SKIPPED_KINDS)),
+        *(f"new      entry {path}" for path in sorted(found - known.keys())),
+        *(f"removed  entry {path}" for path in sorted(required - found)),
+    ]
+
+
+def compare_envoy(checkout: Path, ranges: Mapping[str, list[str]], version: Version) -> list[str]:
+    directory = checkout / "envoyextensions/xdscommon"
+    file = directory / "ENVOY_VERSIONS"
+    # Older versions have the list in the Go code.
+    text = (file if file.exists() else directory / "proxysupport.go").read_text(encoding="utf-8")
+    minors = [int(minor) for minor in re.findall(r'(?m)^(?:\t")?1\.(\d+)\.\d+', text)]
+    if not minors:
+        raise SourceError(f"{directory} lists no version of Envoy.")
+    found = [f"1.{min(minors)}", f"1.{max(minors)}"]
+    known = [envoy for since, envoy in ranges.items() if parse_version(since) <= version][-1]
+    return [] if known == found else [f"changed  Envoy: {' to '.join(known)} -> {' to '.join(found)}"]
+
+
+def main(arguments: list[str], tables: Path = TABLES) -> int:
     if len(arguments) != 1:
         print(__doc__, file=sys.stderr)
         return 2
+
+    def read_table(name: str) -> Any:
+        return json.loads((tables / name).read_text(encoding="utf-8"))
+
     checkout = Path(arguments[0])
     try:
         release = (checkout / "version/VERSION").read_text(encoding="utf-8").strip()
         version = parse_version(release)
-        source = read_source(checkout)
+        differences = [
+            *list_differences(select_keys(read_table("agent-keys.json")["keys"], version), read_source(checkout)),
+            *compare_entry_keys(checkout, read_table("config-entry-keys.json")["keys"], version),
+            *compare_envoy(checkout, read_table("envoy-versions.json")["since"], version),
+        ]
     except (OSError, SourceError) as error:
         print(f"Can't read Consul's source in {checkout}: {error}", file=sys.stderr)
         return 2
 
-    rows = json.loads(table.read_text(encoding="utf-8"))["keys"]
-    differences = list_differences(select_keys(rows, version), source)
     for difference in differences:
         print(difference)
-    print(f"Keys in Consul {release}: {len(source)}. Differences from {table.name}: {len(differences)}.")
+    print(f"Differences between our tables and Consul {release}: {len(differences)}.")
     return 1 if differences else 0
 
 
