@@ -78,7 +78,7 @@ jobs:
       - name: Try the program
         run: |
           binary/consulgen --version
-          for bundle in output/*; do binary/consulgen build --check "inventories/${bundle#output/}.yml"; done
+          binary/consulgen check
           # Each system has its own cryptography, and its own rules for replacing a file.
           binary/consulgen init trial/prod.yml
           binary/consulgen secrets trial/prod.yml -o trial/secrets --new-cluster

@@ -1,9 +1,6 @@
 namespace ConsulGen.Tests.Support;
 
-/// <summary>
-/// The bundles that real programs load: those of <c>inventories/</c>, and of the case without defaults. <c>output/</c>
-/// has only some of them.
-/// </summary>
+/// <summary>For real programs: the bundles of <c>inventories/</c>, and the case without defaults.</summary>
 internal static class ExampleBundles
 {
     private const string NoDefaults = "no-defaults";

@@ -1,13 +1,9 @@
 namespace ConsulGen.Tests.Examples;
 
-/// <summary>The inventories in <c>inventories/</c>, and the bundles that <c>output/</c> has of them.</summary>
+/// <summary>The inventories in <c>inventories/</c>, and their bundles in <c>output/</c>.</summary>
 public class ExampleTests
 {
-    private static readonly string[] CommittedNames = ["ha-lb", "one-host", "production", "supervisor", "two-agents"];
-
     public static TheoryData<string> Names => [.. Repository.Inventories];
-
-    public static TheoryData<string> Committed => [.. CommittedNames];
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -33,7 +29,7 @@ public class ExampleTests
     }
 
     [Theory]
-    [MemberData(nameof(Committed))]
+    [MemberData(nameof(Names))]
     public void builds_the_committed_bundle(string name)
     {
         var bundle = ExampleBundles.Build(name);
@@ -51,14 +47,6 @@ public class ExampleTests
             )
             .OrderBy(f => f.Path, StringComparer.Ordinal);
         Assert.Equal(committed, bundle.Files.Select(f => (f.Path, f.Text)));
-    }
-
-    [Theory]
-    [MemberData(nameof(Committed))]
-    public void the_committed_bundle_passes_the_check(string name)
-    {
-        var bundle = ExampleBundles.Build(name);
-        Assert.Empty(new BundleWriter(Repository.PathOf("output"), new()).Compare(bundle).Changes);
     }
 
     [Theory]
@@ -133,11 +121,9 @@ public class ExampleTests
 
     [Fact]
     public void no_bundle_is_without_its_inventory() =>
-        Assert.Equal(
-            CommittedNames,
-            Directory
-                .GetDirectories(Repository.PathOf("output"))
-                .Select(f => Path.GetFileName(f))
-                .Order(StringComparer.Ordinal)
-        );
+        Assert.All(Directory.GetDirectories(Repository.PathOf("output")), bundle =>
+        {
+            var manifest = JsonNode.Parse(File.ReadAllText(Path.Join(bundle, Manifest.FileName)))!;
+            Assert.True(Path.Exists(Repository.PathOf((string)manifest["inventory"]!)), bundle);
+        });
 }
