@@ -81,7 +81,7 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
             MapValue map => new JsonObject(
                 map.Entries.Select(e => KeyValuePair.Create(Hide(e.Key), ToJson(e.Value))).DistinctBy(e => e.Key)
             ),
-            _ => null,
+            ScalarValue or PendingMerge => null,
         };
 
     private const string Hidden = "(hidden)";
@@ -100,7 +100,7 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
                 SecretValue secret => $"{{ secret: {secret.Name} }}",
                 ListValue list => $"[{string.Join(", ", list.Items.Select(Write))}]",
                 MapValue map => $"{{{string.Join(", ", map.Entries.Select(e => $"{e.Key}: {Write(e.Value)}"))}}}",
-                _ => "",
+                PendingMerge => "",
             };
 
     private string Hide(string text)

@@ -147,7 +147,7 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
             {
                 MapValue block => [block],
                 ListValue list => list.Items.OfType<MapValue>(),
-                _ => [],
+                ScalarValue or SecretValue or PendingMerge => [],
             };
             foreach (var block in inner)
                 if (Find(block, place, [.. around, entry.Key]) is { } found)

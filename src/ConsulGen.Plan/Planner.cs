@@ -37,7 +37,10 @@ public static class Planner
         // After such an error, the topology has substitutes for the values that couldn't be read.
         var errors = next.Findings.RemoveAll(finding => finding.Severity != Severity.Error);
         if (errors.Any(error => next.LintSettings.Rules[error.Rule] is not (LintRule or CustomRule)))
-            return new(new TopologyChange(old?.Topology ?? topology, topology, HostChanges.None), []) { Errors = errors };
+        {
+            var unjudged = new TopologyChange(old?.Topology ?? topology, topology, HostChanges.None);
+            return new(unjudged, []) { Errors = errors };
+        }
 
         // 1. Pair the things of both inventories, and list their differences.
         var canBuild = old?.HasErrors is not true && !next.HasErrors && !settings.Others.Values.Any(c => c.HasErrors);

@@ -40,7 +40,7 @@ internal sealed class ListAdditions
         {
             YamlMapping mapping => Marked(Changed(mapping, (_, value) => RewriteBlock(value))),
             YamlSequence sequence => Changed(sequence),
-            _ => node,
+            YamlScalar => node,
         };
 
     private YamlMapping Marked(YamlMapping mapping)
@@ -98,7 +98,7 @@ internal sealed class ListAdditions
             YamlSequence list => list.Items,
             YamlScalar scalar
                 when scalar.Text.StartsWith("${", StringComparison.Ordinal) && scalar.Text.EndsWith('}') => [scalar],
-            _ => null,
+            YamlScalar or YamlMapping => null,
         };
 
     /// <summary>Returns the same mapping if nothing changes.</summary>

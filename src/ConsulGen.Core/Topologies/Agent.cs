@@ -177,7 +177,7 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
             {
                 MapValue definition => change(definition),
                 ListValue list => list.With([.. list.Items.Select(Change)]),
-                _ => value,
+                ScalarValue or SecretValue or PendingMerge => value,
             };
     }
 }

@@ -213,7 +213,7 @@ public static class DefinitionKeys
             null or ScalarValue { Kind: ScalarKind.Null } or ScalarValue { Kind: ScalarKind.String, Text: "" } => false,
             ListValue list => !list.Items.IsEmpty,
             MapValue map => !map.IsEmpty,
-            _ => true,
+            ScalarValue or SecretValue or PendingMerge => true,
         };
 
     /// <summary>

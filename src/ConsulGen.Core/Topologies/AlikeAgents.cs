@@ -183,7 +183,7 @@ public sealed class AlikeAgents
             ScalarValue scalar => scalar.Text.GetHashCode(StringComparison.Ordinal),
             ListValue list => list.Items.Aggregate(0, (hash, item) => HashCode.Combine(hash, Hash(item))),
             MapValue map => map.Entries.Aggregate(0, (hash, entry) => hash + HashCode.Combine(Hash(entry.Value))),
-            _ => 0,
+            SecretValue or PendingMerge => 0,
         };
 
     private static Service WithoutOwnValues(Service service)
@@ -203,7 +203,7 @@ public sealed class AlikeAgents
         {
             MapValue check => check.Without("grpc", "h2ping", "http", "tcp", "udp"),
             ListValue list => list.With(ImmutableArray.CreateRange(list.Items, WithoutTargets)),
-            _ => checks,
+            ScalarValue or SecretValue or PendingMerge => checks,
         };
 
     /// <summary>

@@ -7,7 +7,7 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>An entry of the inventory's hosts. Several hosts can be on one machine.</summary>
 /// <param name="Name">The key in the inventory. It is the node name unless <c>agent.node_name</c> is set.</param>
 /// <param name="Address">Empty if the inventory has no valid address, which is an error.</param>
-public abstract record Host(string Name, string Datacenter, string Address, SourceSpan Span)
+public closed record Host(string Name, string Datacenter, string Address, SourceSpan Span)
 {
     /// <summary>The position of the address, or of the host if it has none.</summary>
     public SourceSpan AddressSpan { get; init; }

@@ -266,6 +266,6 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
             MapValue map => [map],
             ListValue { Items.IsEmpty: true } => [MapValue.Empty],
             ListValue list => list.Items.OfType<MapValue>(),
-            _ => [],
+            ScalarValue or SecretValue or PendingMerge => [],
         };
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
@@ -253,10 +254,11 @@ public sealed class AgentLinter
                 plain: scalar.Kind != ScalarKind.String
             ),
             ListValue list => new YamlSequence(span, [.. list.Items.Select(item => Convert(item, span))]),
-            _ => new YamlMapping(
+            PendingMerge => throw new UnreachableException("An agent's files have no placeholders."),
+            MapValue map => new YamlMapping(
                 span,
                 [
-                    .. ((MapValue)value).Entries.Select(e => new YamlEntry(
+                    .. map.Entries.Select(e => new YamlEntry(
                         Text(e.KeySpan.Exists ? e.KeySpan : span, e.Key),
                         Convert(e.Value, span)
                     )),

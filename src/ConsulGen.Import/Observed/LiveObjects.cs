@@ -409,7 +409,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
                 (SecretNames.IsName(e.Key) && e.Value is ScalarValue { Kind: ScalarKind.String }) || HasSecret(e.Value)
             ),
             ListValue list => list.Items.Any(HasSecret),
-            _ => LooksSecret($"{value}"),
+            ScalarValue or SecretValue or PendingMerge => LooksSecret($"{value}"),
         };
 
     private bool LooksSecret(string text) => Secrets.IsIn(text);
@@ -452,7 +452,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
                 ScalarValue { Kind: ScalarKind.Null } or ScalarValue { Text: "" } => true,
                 ScalarValue { Kind: ScalarKind.Boolean, Text: "false" } => true,
                 ScalarValue { Kind: ScalarKind.Integer, Text: "0" } => dropsZero,
-                _ => false,
+                ScalarValue or SecretValue or PendingMerge => false,
             };
 
         Value ConvertNode(JsonNode? node, bool isInFreeMap) =>

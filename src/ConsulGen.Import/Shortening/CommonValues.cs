@@ -110,6 +110,6 @@ internal sealed class ValueEquality : IEqualityComparer<Value>
             SecretValue secret => secret.Name.GetHashCode(StringComparison.Ordinal),
             ListValue list => list.Items.Select(GetHashCode).Aggregate(0, HashCode.Combine),
             MapValue map => map.Entries.Aggregate(0, (hash, e) => HashCode.Combine(hash, e.Key, GetHashCode(e.Value))),
-            _ => 0,
+            PendingMerge => 0,
         };
 }

@@ -35,7 +35,7 @@ internal static class SettingComparison
             null or ScalarValue { Kind: ScalarKind.Null } or ScalarValue { Kind: ScalarKind.String, Text: "" } => true,
             ListValue list => list.Items.IsEmpty,
             MapValue map => map.Entries.All(e => IsDefault($"{path}.{e.Key}", e.Value, agent)),
-            _ => DefaultValues.IsDefault(path, value, agent),
+            ScalarValue or SecretValue or PendingMerge => DefaultValues.IsDefault(path, value, agent),
         };
 
     /// <summary>Ignores the order and the agent itself, which it doesn't need to join.</summary>

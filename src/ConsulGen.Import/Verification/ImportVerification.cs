@@ -146,7 +146,7 @@ public sealed class ImportVerification
             ),
             ScalarValue scalar when TemplateText.FirstIn(scalar.Text) is { } found && !TemplateText.IsName(found) =>
                 ScalarValue.From("(expression)"),
-            _ => value,
+            null or ScalarValue or PendingMerge => value,
         };
 
     private void Compare(ImportedHost host, Agent agent, IReadOnlyList<BundleFile> files)

@@ -14,7 +14,6 @@ internal sealed record PortBinding(Host Host, string Name, int Port, ImmutableAr
         {
             Agent agent => Find(agent),
             LoadBalancer balancer => Find(balancer),
-            _ => [],
         };
 
     private static IEnumerable<PortBinding> Find(Agent agent)

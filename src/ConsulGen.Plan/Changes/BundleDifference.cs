@@ -99,7 +99,11 @@ internal sealed class BundleDifference
     /// Compares the files of two inventories that belong to no host. That takes long for a large cluster, so it is only
     /// the last step before a plan says that nothing changes. Neither inventory may have errors.
     /// </summary>
-    public static List<UnexplainedFile> CompareClusterFiles(CompiledInventory old, CompiledInventory next, IDeployEmitter? deploy)
+    public static List<UnexplainedFile> CompareClusterFiles(
+        CompiledInventory old,
+        CompiledInventory next,
+        IDeployEmitter? deploy
+    )
     {
         // The same inventory gives the same bytes. Its source has the files that it names, but not each of its keys.
         var hasSameYaml = old.YamlFiles.Select(f => f.Text).SequenceEqual(next.YamlFiles.Select(f => f.Text));

@@ -85,7 +85,11 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
         [.. keys.Select(k => k.Change("false")).OfType<Fix>()];
 
     /// <summary>Keys that are true now and weren't before on the same level.</summary>
-    private static List<DeclaredKey> FindNewlyEnabled(CompiledInventory old, CompiledInventory next, ImmutableArray<string> keys)
+    private static List<DeclaredKey> FindNewlyEnabled(
+        CompiledInventory old,
+        CompiledInventory next,
+        ImmutableArray<string> keys
+    )
     {
         var before = FindEnabled(old, keys).ToList();
         return [.. FindEnabled(next, keys).Where(k => !before.Exists(k.IsSame))];

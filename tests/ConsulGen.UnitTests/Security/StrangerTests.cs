@@ -42,7 +42,7 @@ public sealed class StrangerTests
                 );
             var isRestricted = settings["site"] is not null || settings["ui"]?.Contains("allow") is true;
             if (isRestricted)
-                Assert.False(effects.AccessPaths.Any(path => path is { IsApi: true, AdmitsStrangers: true }), inventory);
+                Assert.False(effects.AccessPaths.Any(p => p is { IsApi: true, AdmitsStrangers: true }), inventory);
         }
 
         Assert.InRange(built, 20, 400);

@@ -64,7 +64,7 @@ internal static class HclLimits
         {
             MapValue map => [map],
             ListValue list => list.Items.OfType<MapValue>(),
-            _ => [],
+            ScalarValue or SecretValue or PendingMerge => [],
         };
 
     private static bool HasListOfOne(Value value) =>
@@ -73,6 +73,6 @@ internal static class HclLimits
             ListValue { Items.Length: 1 } => true,
             ListValue list => list.Items.Any(HasListOfOne),
             MapValue map => map.Entries.Any(e => HasListOfOne(e.Value)),
-            _ => false,
+            ScalarValue or SecretValue or PendingMerge => false,
         };
 }

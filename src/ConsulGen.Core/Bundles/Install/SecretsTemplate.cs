@@ -46,6 +46,6 @@ internal sealed class SecretsTemplate
             ),
             ListValue list => new ListValue([.. list.Items.Select(i => ReplaceSecretsWithNames(i))]),
             MapValue map => map.Select(e => ReplaceSecretsWithNames(e.Value)),
-            _ => value,
+            ScalarValue or PendingMerge => value,
         };
 }

@@ -171,7 +171,7 @@ public readonly struct EntryFields(MapValue map)
             null or ScalarValue { Kind: ScalarKind.Null } or ScalarValue { Text: "" or "0" or "false" } => false,
             ListValue list => !list.Items.IsEmpty,
             MapValue inner => !inner.IsEmpty,
-            _ => true,
+            ScalarValue or SecretValue or PendingMerge => true,
         };
 
     public EntryFields In(string key) => new(this[key] as MapValue ?? MapValue.Empty);

@@ -46,7 +46,7 @@ internal static class RegistrationKeys
                 ListValue list => list.With([
                     .. list.Items.Select(i => i is MapValue inner ? Renamed(inner, prefix) : i),
                 ]),
-                _ => value,
+                ScalarValue or SecretValue or PendingMerge => value,
             };
 
     private static string NameOf(string key, string prefix) =>

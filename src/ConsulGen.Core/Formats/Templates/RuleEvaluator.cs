@@ -133,7 +133,7 @@ public sealed class RuleEvaluator
             ListValue list => ArrayValue.Create([.. list.Items.Select(Convert)]),
             ScalarValue scalar => TemplateMapping.ConvertScalar(_hideSecrets(scalar)),
             SecretValue => StringValue.Create("***"),
-            _ => NilValue.Instance,
+            null or PendingMerge => NilValue.Instance,
         };
     }
 

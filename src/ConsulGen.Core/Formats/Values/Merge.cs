@@ -115,7 +115,7 @@ public static class Merge
                 map.Origin
             ),
             ListValue list => list.With([.. list.Items.Where(i => !IsNull(i)).Select(Pruned)]),
-            _ => value,
+            ScalarValue or SecretValue or PendingMerge => value,
         };
 
     private static bool IsNull(Value value) => value is ScalarValue { Kind: ScalarKind.Null };

@@ -4,7 +4,7 @@ namespace ConsulGen.Core.Formats;
 /// A value and the one that it inherits, while a placeholder hides how they merge. For example, <c>"tags+": [a]</c>
 /// below <c>tags: "${vars.tags}"</c>. Expansion merges them.
 /// </summary>
-internal sealed class PendingMerge : Value
+public sealed class PendingMerge : Value
 {
     public PendingMerge(Value above, Value below) => (Above, Below, Origin) = (above, below, below.Origin);
 

@@ -16,7 +16,7 @@ public readonly record struct Origin(SourceSpan Span, string Level)
 }
 
 /// <summary>A scalar, list, map or secret reference, from the inventory or derived from it.</summary>
-public abstract class Value
+public closed class Value
 {
     public Origin Origin { get; init; }
 
@@ -44,7 +44,7 @@ public abstract class Value
             MapValue map => map.Entries.SelectMany(e => e.Value.Leaves()),
             ListValue list => list.Items.SelectMany(item => item.Leaves()),
             PendingMerge merge => merge.Above.Leaves().Concat(merge.Below.Leaves()),
-            _ => [this],
+            ScalarValue or SecretValue => [this],
         };
 
     /// <summary>The texts of the scalars among <see cref="Leaves"/>.</summary>
@@ -61,7 +61,7 @@ public abstract class Value
                 merge.Above.ReplaceScalars(change),
                 merge.Below.ReplaceScalars(change)
             ),
-            _ => this,
+            SecretValue => this,
         };
 
     /// <summary>Replaces the texts of strings at any depth. They keep their origins.</summary>

@@ -10,7 +10,7 @@ internal static class OverrideValues
             ScalarValue { Kind: ScalarKind.Null } => [],
             ScalarValue scalar => [scalar.Spelling],
             ListValue list => [.. list.Items.Select(i => Item(i))],
-            _ => throw NotTextError(),
+            MapValue or SecretValue or PendingMerge => throw NotTextError(),
         };
 
     private static string Item(Value item) =>

@@ -83,7 +83,7 @@ public sealed partial class YamlWriter
             MapValue { IsEmpty: true } => true,
             MapValue map => depth < 2 && map.Entries.All(entry => IsFlatField(entry.Value, depth + 1)),
             ListValue list => depth < 3 && list.Items.All(i => i is not ListValue && IsFlat(i, depth)),
-            _ => true,
+            ScalarValue or SecretValue or PendingMerge => true,
         };
 
     private static bool IsFlatField(Value value, int depth) =>
@@ -100,7 +100,8 @@ public sealed partial class YamlWriter
             ScalarValue { Kind: ScalarKind.Float } scalar => Float(Numbers.Format(scalar)),
             ScalarValue { Kind: ScalarKind.Boolean } scalar => scalar.Text,
             ScalarValue { Kind: ScalarKind.Null } => "null",
-            _ => throw new InvalidOperationException($"{value.GetType().Name} cannot be written as YAML"),
+            ScalarValue or SecretValue or PendingMerge =>
+                throw new InvalidOperationException($"{value.GetType().Name} cannot be written as YAML"),
         };
 
     private string Key(string key)

@@ -3,7 +3,7 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Core.Formats;
 
 /// <summary>A node of the YAML tree, with its place.</summary>
-public abstract class YamlNode(SourceSpan span)
+public closed class YamlNode(SourceSpan span)
 {
     public SourceSpan Span { get; } = span;
 

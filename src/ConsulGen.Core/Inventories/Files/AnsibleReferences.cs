@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
@@ -58,7 +59,8 @@ internal sealed partial class AnsibleReferences(HostList list, Entry host)
             _ when list.DescribeUnknown(value) is { } problem => throw new UnknownValueException(
                 names is [_] ? problem : $"refers to `{names[^1].Truncate()}`, which {problem}"
             ),
-            _ => ((MapValue)value).Select(entry => Replace(entry.Value, names)),
+            MapValue map => map.Select(entry => Replace(entry.Value, names)),
+            SecretValue or PendingMerge => throw new UnreachableException("JSON has only scalars, lists and maps."),
         };
 
     private Value Render(ScalarValue template, ImmutableArray<string> names)
@@ -108,7 +110,8 @@ internal sealed partial class AnsibleReferences(HostList list, Entry host)
         {
             ScalarValue scalar => Math.Max(1, scalar.Text.Length),
             MapValue map => 1 + map.Entries.Sum(entry => Measure(entry.Value)),
-            _ => 1 + value.ListItems<Value>().Sum(Measure),
+            ListValue items => 1 + items.Items.Sum(Measure),
+            SecretValue or PendingMerge => throw new UnreachableException("JSON has only scalars, lists and maps."),
         };
 
     [GeneratedRegex(@"\{\{\s*(?<name>[A-Za-z_][A-Za-z0-9_]*(?:\.[A-Za-z_][A-Za-z0-9_]*)*)\s*\}\}")]

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
@@ -121,7 +122,7 @@ internal sealed partial class HostList
                 ),
                 ListValue list => JsonLines.List(list.Items.Select(CopyUsed).OfType<JsonNode>()),
                 ScalarValue scalar when IsUsed(scalar.Span) => CopyText(scalar),
-                _ => null,
+                ScalarValue or SecretValue or PendingMerge => null,
             };
 
         // `where` tells a variable with another value from a missing one.
@@ -291,7 +292,7 @@ internal sealed partial class HostList
             MapValue { Entries: [{ Key: UnsafeKey, Value: var inner }] } => MarkUnsafe(Unwrap(inner)),
             MapValue map => map.Select(entry => Unwrap(entry.Value)),
             ListValue list => list.With([.. list.Items.Select(Unwrap)]),
-            _ => value,
+            ScalarValue or SecretValue or PendingMerge => value,
         };
 
     private Value MarkUnsafe(Value value)
@@ -316,7 +317,8 @@ internal sealed partial class HostList
             MapValue map => new JsonObject(map.Entries.Select(e => KeyValuePair.Create(e.Key, CopyWhole(e.Value)))),
             ScalarValue { Kind: ScalarKind.String } text => CopyText(text),
             ScalarValue other => JsonNode.Parse(other.Text),
-            _ => new JsonArray([.. value.ListItems<Value>().Select(CopyWhole)]),
+            ListValue list => new JsonArray([.. list.Items.Select(CopyWhole)]),
+            SecretValue or PendingMerge => throw new UnreachableException("JSON has only scalars, lists and maps."),
         };
 
     private JsonNode CopyText(ScalarValue text) =>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
@@ -121,7 +122,8 @@ internal sealed class HostVariables(HostList list)
                 plain: false
             ),
             ScalarValue other => new YamlScalar(span, other.Text, plain: true),
-            _ => new YamlSequence(span, [.. value.ListItems<Value>().Select(Convert)]),
+            ListValue items => new YamlSequence(span, [.. items.Items.Select(Convert)]),
+            SecretValue or PendingMerge => throw new UnreachableException("JSON has only scalars, lists and maps."),
         };
 
         YamlEntry ConvertEntry(Entry entry) =>

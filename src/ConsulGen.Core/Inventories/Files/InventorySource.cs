@@ -144,7 +144,7 @@ public sealed partial class InventorySource
             YamlMapping map =>
                 $"{{{string.Join(", ", Sort(map).Select(e => $"{FormatKey(e.Key)}: {Format(e.Value)}"))}}}",
             YamlSequence list => $"[{string.Join(", ", list.Items.Select(Format))}]",
-            _ => FormatScalar((YamlScalar)node),
+            YamlScalar scalar => FormatScalar(scalar),
         };
 
     private string FormatScalar(YamlScalar scalar)

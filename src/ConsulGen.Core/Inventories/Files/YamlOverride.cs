@@ -262,7 +262,7 @@ internal sealed class YamlOverride(FindingBag findings)
                 new YamlScalar(scalar.Span, range[index], plain: false),
             YamlSequence list => new YamlSequence(list.Span, [.. list.Items.Select(item => Pick(item, hosts, index))]),
             YamlMapping map => map.With(map.Entries.Select(e => e with { Value = Pick(e.Value, hosts, index) })),
-            _ => node,
+            YamlScalar => node,
         };
     }
 }

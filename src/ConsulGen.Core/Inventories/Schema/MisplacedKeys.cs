@@ -258,7 +258,7 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             YamlSequence => JsonObjectType.Array,
             YamlScalar { Plain: true, Text: "true" or "false" } => JsonObjectType.Boolean,
             YamlScalar { IsNull: false } => ~(JsonObjectType.Object | JsonObjectType.Array | JsonObjectType.Null),
-            _ => place.Type,
+            null or YamlScalar => place.Type,
         };
         return place.Type == JsonObjectType.None || (place.Type & shapes) != 0;
     }

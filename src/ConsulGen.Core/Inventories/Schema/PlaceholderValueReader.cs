@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using NJsonSchema;
@@ -93,7 +94,7 @@ internal sealed class PlaceholderValueReader(FindingBag findings)
                 span,
                 [new(new(span, "secret", plain: false), new YamlScalar(span, secret.Name, plain: false))]
             ),
-            _ => throw new InvalidOperationException("unknown value " + value.GetType().Name),
+            PendingMerge => throw new UnreachableException("Expansion merges these values first."),
         };
 
         SourceSpan Locate(SourceSpan own) => own.Exists ? own with { Via = own.Via ?? owner } : span;

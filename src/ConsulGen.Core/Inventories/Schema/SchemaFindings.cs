@@ -454,7 +454,6 @@ internal sealed class SchemaFindings(JsonSchema root, YamlJsonReader reader, Fin
             YamlScalar { Text: "", Plain: true } => "empty",
             YamlScalar { Plain: false } scalar => $"`\"{Abbreviate(scalar.Text)}\"`",
             YamlScalar scalar => $"`{Abbreviate(scalar.Text)}`",
-            _ => "something else",
         };
 
     /// <summary>Without the string that is allowed only as a placeholder for a list or a mapping.</summary>

@@ -68,7 +68,7 @@ public sealed class PortRange
         {
             MapValue sidecar => sidecar.Number("port") is not > 0,
             ListValue => true,
-            _ => false,
+            null or ScalarValue or SecretValue or PendingMerge => false,
         };
 
     private static int Default(string key) =>

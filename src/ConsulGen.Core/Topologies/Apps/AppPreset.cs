@@ -153,7 +153,7 @@ public sealed class AppPreset
             ),
             ListValue list => new ListValue([.. list.Items.Select(i => MoveTo(i, origin))]) { Origin = origin },
             ScalarValue scalar => new ScalarValue(scalar.Kind, scalar.Text) { Origin = origin },
-            _ => value,
+            SecretValue or PendingMerge => value,
         };
 
     private Template? ParseTemplate(MapValue data, string key) =>

@@ -111,7 +111,6 @@ public sealed class Connections
         {
             Agent agent => ListOpenPorts(agent).Concat(ListProxyPorts(agent)),
             LoadBalancer balancer => ListOpenPorts(balancer),
-            _ => [],
         };
         return openings.Select(o => o with { From = [.. o.From.Where(p => p.IsAnyone || !p.Sources.IsEmpty)] });
     }

@@ -14,7 +14,6 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, stri
             _ when LocalAddress is not null => LocalAddress,
             LoadBalancer balancer => balancer.PublicAddress,
             Agent agent => Listening.AddressFromOutside(agent, Scheme) ?? agent.Address,
-            _ => Host.Address,
         };
 
     /// <summary>Whether Prometheus can't reach the host, because it listens only on a loopback address.</summary>

@@ -178,7 +178,7 @@ public sealed class TopologySize
             PendingMerge merge => CountItems(merge.Below, vars),
             ScalarValue { Text: var text } when PlaceholderSyntax.IsVariable(text) =>
                 (vars.At(text["${vars.".Length..^1].Split('.')) as ListValue)?.Items.Length ?? 1,
-            _ => 1,
+            ScalarValue or MapValue or SecretValue => 1,
         };
 
     private static long Characters(Value value) =>
@@ -187,6 +187,6 @@ public sealed class TopologySize
             ScalarValue scalar => scalar.Text.Length + OverheadPerSetting,
             ListValue list => list.Items.Sum(Characters) + OverheadPerSetting,
             MapValue map => map.Entries.Sum(e => e.Key.Length + Characters(e.Value)) + OverheadPerSetting,
-            _ => OverheadPerSetting,
+            SecretValue or PendingMerge => OverheadPerSetting,
         };
 }

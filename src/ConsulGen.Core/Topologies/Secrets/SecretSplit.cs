@@ -44,7 +44,7 @@ internal static class SecretSplit
                 ScalarValue.From(literal.Text),
             ListValue list => new ListValue([.. list.Items.Select(i => Reveal(i, secrets))]) { Origin = list.Origin },
             MapValue map when map.HoldsSecret => map.Select(e => Reveal(e.Value, secrets)),
-            _ => value,
+            ScalarValue or SecretValue or MapValue or PendingMerge => value,
         };
 
     /// <summary>Without secrets, and without maps that had nothing else.</summary>

@@ -38,7 +38,7 @@ internal sealed class DeployApiNotListening : LintRule
             LoadBalancer balancer => balancer.Listeners.Where(one => one.Name.Name == scheme).Select(one => one.Port),
             Agent agent when agent.Ports[scheme].IsOpen && !Listening.IsLocalOnly(agent, scheme) =>
                 [agent.Ports[scheme].Number],
-            _ => [],
+            Agent => [],
         };
 
     private static string Advise(Host host, string scheme)

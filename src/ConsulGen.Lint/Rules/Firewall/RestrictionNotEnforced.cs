@@ -43,6 +43,5 @@ internal sealed class RestrictionNotEnforced : LintRule
             Agent agent => PortName.Find(port) is not null
                 && agent.Ports[port].IsOpen
                 && !Listening.IsLocalOnly(agent, port),
-            _ => false,
         };
 }

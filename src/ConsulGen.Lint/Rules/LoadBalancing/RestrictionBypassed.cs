@@ -27,7 +27,7 @@ internal sealed class RestrictionBypassed : LintRule
         }
     }
 
-    /// <summary>Reports a port that ConsulGen has opened. An address that the author has written is a decision.</summary>
+    /// <summary>Reports a port that ConsulGen has opened. An address in the inventory is a decision.</summary>
     /// <param name="sites">Those that forward to the same agent.</param>
     private static void CheckOwnPort(AccessPath path, IEnumerable<Site> sites, Topology topology, Report report)
     {

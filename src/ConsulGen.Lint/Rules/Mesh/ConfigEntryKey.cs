@@ -88,7 +88,8 @@ internal sealed class ConfigEntryKey : LintRule
         {
             ScalarValue scalar => $"`{scalar.Text.Truncate()}`",
             MapValue => "a mapping",
-            _ => "a list",
+            ListValue or PendingMerge => "a list",
+            SecretValue => "a secret",
         };
         report(
             written.Agent.SpanOf(value),

@@ -38,6 +38,6 @@ internal sealed class ConfigEntryTooLarge : MeshRule
             ListValue list => list.Items.Sum(item => ", ".Length + CountBytes(item)),
             ScalarValue { Kind: ScalarKind.String } text => text.Text.Length + "\"\"".Length,
             ScalarValue scalar => scalar.Text.Length,
-            _ => 0,
+            SecretValue or PendingMerge => 0,
         };
 }

@@ -31,7 +31,7 @@ internal sealed class InvalidAlertmanager() : LintRule(isConfigurable: false)
         {
             ScalarValue address => [address],
             MapValue map => map["static_configs"].ListItems<MapValue>().SelectMany(ListTargets),
-            _ => [],
+            ListValue or SecretValue or PendingMerge => [],
         };
 
     /// <summary>Splits <c>HOST:PORT</c>. The host loses its brackets, and the port is null if there is none.</summary>

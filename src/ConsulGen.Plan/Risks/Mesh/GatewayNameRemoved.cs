@@ -83,7 +83,7 @@ internal sealed class GatewayNameRemoved : RiskRule
         {
             ListValue list => list.With([.. list.Items.Select(item => OmitHosts(item)!)]),
             MapValue map => map.Without("hosts").Select(entry => OmitHosts(entry.Value)!),
-            _ => value,
+            null or ScalarValue or SecretValue or PendingMerge => value,
         };
 
     /// <summary>A host name with the listener and the service that it leads to. Both are empty in a route.</summary>

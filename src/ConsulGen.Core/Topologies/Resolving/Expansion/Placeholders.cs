@@ -124,7 +124,8 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
             ScalarValue scalar => ExpandInText(scalar, scope),
             ListValue list => ExpandItems(list, scope),
             MapValue map => ExpandEntries(map, scope),
-            _ => ExpandAndMerge((PendingMerge)value, scope),
+            PendingMerge merge => ExpandAndMerge(merge, scope),
+            SecretValue => value,
         };
 
     private MapValue ExpandEntries(MapValue map, in Scope scope)

@@ -37,7 +37,7 @@ internal sealed class ServiceScope(Value? item, Value? port)
             MapValue map => $"{{ {string.Join(", ", map.Entries.Select(e => $"{e.Key}: {Format(e.Value)}"))} }}",
             ListValue list => $"[{string.Join(", ", list.Items.Select(Format))}]",
             ScalarValue scalar => scalar.Spelling,
-            _ => "a secret",
+            SecretValue or PendingMerge => "a secret",
         };
 }
 
