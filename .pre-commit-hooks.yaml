@@ -1,4 +1,4 @@
-# A hook for pre-commit (pre-commit.com). docs/ci.md has an example. Unless the same version of the program is
+# A hook for pre-commit (pre-commit.com). docs/review/ci.md has an example. Unless the same version of the program is
 # installed, the hook downloads it, or builds it outside of releases.
 - id: consulgen-check
   name: check the Consul inventories and their bundles

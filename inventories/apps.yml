@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/inventory.schema.json
 # Nomad, Vault, Traefik and Spring on top of Consul, and the rights of people and CI.
-# See docs/apps.md, docs/spring.md and docs/acl.md.
+# See docs/integrations/apps.md, docs/integrations/spring.md and docs/generate/security.md.
 consulgen: 1
 name: apps
 consul: { version: 2.1.1 }

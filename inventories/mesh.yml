@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schemas/inventory.schema.json
-# web calls db through the service mesh. docs/services.md explains it.
+# web calls db through the service mesh. docs/integrations/mesh.md explains it.
 consulgen: 1
 name: mesh
 consul: { version: 2.1.1 }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/inventory.schema.json
 # The web UI and the API at https://consul.example.org, in the nginx that already serves the team's other sites on
-# tools1. No agent opens its HTTP API to the network. docs/ui.md explains `site`.
+# tools1. No agent opens its HTTP API to the network. docs/generate/ui.md explains `site`.
 consulgen: 1
 name: site
 consul: { version: 2.1.1 }

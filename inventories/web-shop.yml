@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../schemas/inventory.schema.json
 # nginx gets its backends from consul-template, the web service finds its database through DNS, and Prometheus scrapes
-# the web service. With `uses`, `plan` knows who a change affects. docs/apps.md has the unit for consul-template.
+# the web service. With `uses`, `plan` knows who a change affects. docs/integrations/apps.md has the unit for
+# consul-template.
 consulgen: 1
 name: web-shop
 consul: { version: 2.1.1 }

@@ -1,5 +1,5 @@
 # A job for GitLab. It runs `consulgen check`, and writes a comment that shows what a merge request does to the running
-# clusters. docs/ci.md explains how to include it.
+# clusters. docs/review/ci.md explains how to include it.
 
 # A merge request gets one pipeline, with this job and all jobs that have no rules. Otherwise, those would run in a
 # second pipeline for its branch, and the merge check would see only one of the two.

@@ -677,7 +677,7 @@ definitions:
       Programs on these hosts that use the local agent, by name. Each gets a token, and files in /etc/consul-apps/NAME.
     type: [object, "null"]
     additionalProperties:
-      description: "A program. Presets have more keys: see docs/apps.md."
+      description: "A program. Presets have more keys: see docs/integrations/apps.md."
       type: [object, "null"]
       properties:
         preset:

@@ -1,5 +1,5 @@
 # What staging and production share. Each of them adds its hosts, and overrides what differs.
-# docs/environments.md explains it.
+# docs/generate/environments.md explains it.
 consulgen: 1
 consul: { version: 2.1.1 }
 gossip: true

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../schemas/inventory.schema.json
 #
 # Servers and clients in autoscaling groups: no machine has a name or an address before it boots. consul.example.org
-# has the addresses of all servers. docs/pools.md explains the steps.
+# has the addresses of all servers. docs/integrations/pools.md explains the steps.
 consulgen: 1
 name: prod
 consul: { version: 2.1.1 }

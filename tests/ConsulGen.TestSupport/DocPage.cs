@@ -7,7 +7,7 @@ internal static class DocPage
     public static IEnumerable<string> All =>
         Directory
             .GetFiles(Repository.Root, "*.md")
-            .Concat(Directory.GetFiles(Repository.PathOf("docs"), "*.md"))
+            .Concat(Directory.GetFiles(Repository.PathOf("docs"), "*.md", SearchOption.AllDirectories))
             .Select(f => Path.GetRelativePath(Repository.Root, f).Replace('\\', '/'))
             .Order(StringComparer.Ordinal);
 

@@ -1,4 +1,4 @@
-"""The engine's imports go in one direction, and only steps get the whole run, as docs/engine.md says."""
+"""The engine's imports go in one direction, and only steps get the whole run, as docs/contributing/engine.md says."""
 
 import ast
 import graphlib

@@ -1,3 +1,5 @@
+using ConsulGen.Cli.Commands;
+
 namespace ConsulGen.Regenerate;
 
 /// <summary>The tables in <c>docs</c> that come from the catalogs and from the schema.</summary>
@@ -6,14 +8,15 @@ internal sealed class DocTables(string root, string schema)
     /// <summary>Each table belongs between two comments with its mark.</summary>
     public IEnumerable<(string Page, string Mark, string Text)> List() =>
         [
-            ("docs/rules.md", "rules", ListRules("rule", RuleCatalog.All.Values, "Lint/Rules")),
-            ("docs/rules.md", "profiles", ListProfiles()),
-            ("docs/risks.md", "risks", ListRules("risk", RiskCatalog.Rules, "Plan/Risks")),
-            ("docs/checks.md", "checks", ListRules("check", CheckCatalog.All, "Audit/Checks", "Lint/Rules")),
-            ("docs/known-bad-releases.md", "faults", ListKnownIssues()),
-            ("docs/upgrade.md", "support", ListSupport()),
-            ("docs/changed-defaults.md", "defaults", ListChangedDefaults()),
-            ("docs/reference.md", "reference", InventoryReference.Text(schema)),
+            ("docs/reference/rules.md", "rules", ListRules("rule", RuleCatalog.All.Values, "Lint/Rules")),
+            ("docs/reference/rules.md", "profiles", ListProfiles()),
+            ("docs/reference/risks.md", "risks", ListRules("risk", RiskCatalog.Rules, "Plan/Risks")),
+            ("docs/reference/checks.md", "checks", ListRules("check", CheckCatalog.All, "Audit/Checks", "Lint/Rules")),
+            ("docs/reference/consul-versions.md", "faults", ListKnownIssues()),
+            ("docs/reference/consul-versions.md", "support", ListSupport()),
+            ("docs/reference/consul-versions.md", "defaults", ListChangedDefaults()),
+            ("docs/reference/keys.md", "reference", InventoryReference.Text(schema)),
+            ("docs/reference/commands.md", "commands", ListCommands()),
         ];
 
     /// <param name="directories">Where the rules' pages are. The first one with a page counts.</param>
@@ -25,9 +28,17 @@ internal sealed class DocTables(string root, string schema)
             .Select(file => Path.GetRelativePath(root, file).Replace('\\', '/'))
             .ToLookup(Path.GetFileNameWithoutExtension);
         var rows = rules.Select(rule =>
-            $"| [{rule.Name}](../{pages[rule.Name].First()}) | {Describe(rule.Severity)} | {rule.Title} |"
+            $"| [{rule.Name}](../../{pages[rule.Name].First()}) | {Describe(rule.Severity)} | {rule.Title} |"
         );
         return Format($"| {kind} | severity | |", rows);
+    }
+
+    private static string ListCommands()
+    {
+        var commands = AllCommands.Usage().Commands.Where(command => command.Group is not null).ToList();
+        var rows = commands.Select(command => $"| [{command.Name}](#{command.Name}) | {command.Help} |");
+        var sections = commands.Select(command => $"\n## {command.Name}\n\n```text\n{HelpPage.Write(command)}```\n");
+        return Format("| command | purpose |", rows) + string.Concat(sections);
     }
 
     private static string ListProfiles()

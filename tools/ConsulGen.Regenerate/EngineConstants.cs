@@ -1,5 +1,3 @@
-using ConsulGen.Core.Consul;
-
 namespace ConsulGen.Regenerate;
 
 /// <summary>The values that the engine shares with the C#. It needs most of them before it reads a bundle.</summary>

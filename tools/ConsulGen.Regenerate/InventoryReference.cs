@@ -5,6 +5,8 @@ namespace ConsulGen.Regenerate;
 /// <summary>Generates the reference of inventory keys from the schema, with a table for each mapping.</summary>
 internal static partial class InventoryReference
 {
+    private const int KeysPerLine = 5;
+
     /// <summary>From the whole inventory to its parts. Consul's own agent keys aren't listed.</summary>
     private static readonly string[] Mappings =
     [
@@ -55,9 +57,10 @@ internal static partial class InventoryReference
         using var document = JsonDocument.Parse(schema);
         var (root, definitions) = (document.RootElement, document.RootElement.GetProperty("definitions"));
         var text = new StringBuilder();
-        Mapping(text, "inventory", root, definitions);
+        var firstTables = new Dictionary<Row, string>();
+        Mapping(text, "inventory", root, definitions, firstTables);
         foreach (var name in Mappings)
-            Mapping(text, name, definitions.GetProperty(name), definitions);
+            Mapping(text, name, definitions.GetProperty(name), definitions, firstTables);
         return text.ToString();
     }
 
@@ -80,13 +83,39 @@ internal static partial class InventoryReference
         ];
     }
 
-    private static void Mapping(StringBuilder text, string name, JsonElement schema, JsonElement definitions)
+    private sealed record Row(string Key, string Value, string Description);
+
+    /// <param name="firstTables">The table that has each row. Later tables only link to it.</param>
+    private static void Mapping(
+        StringBuilder text,
+        string name,
+        JsonElement schema,
+        JsonElement definitions,
+        Dictionary<Row, string> firstTables
+    )
     {
         var description = schema.GetProperty("description").GetString() ?? "";
         text.Line($"### {name}").Line().Line(description.Replace(". ", ".\n", StringComparison.Ordinal)).Line();
-        text.Line("| key | value | |").Line("| --- | --- | --- |");
-        Keys(text, "", schema, ListRequired(schema), definitions);
-        text.Line();
+        var rows = ListRows("", schema, definitions).ToLookup(row => firstTables.GetValueOrDefault(row, name));
+        if (rows.Contains(name))
+        {
+            text.Line("| key | value | |").Line("| --- | --- | --- |");
+            foreach (var row in rows[name])
+            {
+                text.Line($"| `{row.Key}` | {row.Value} | {Cell(row.Description)} |");
+                firstTables[row] = name;
+            }
+
+            text.Line();
+        }
+
+        foreach (var table in rows.Where(table => table.Key != name))
+        {
+            text.Line($"It has these keys of [{table.Key}](#{table.Key}):");
+            text.Line(string.Join(",\n", table.Chunk(KeysPerLine).Select(ListKeys)) + ".").Line();
+        }
+
+        static string ListKeys(Row[] line) => string.Join(", ", line.Select(row => $"`{row.Key}`"));
     }
 
     private static HashSet<string> ListRequired(JsonElement schema) =>
@@ -94,14 +123,9 @@ internal static partial class InventoryReference
             ? [.. list.EnumerateArray().Select(key => key.GetString() ?? "")]
             : [];
 
-    private static void Keys(
-        StringBuilder text,
-        string above,
-        JsonElement schema,
-        HashSet<string> required,
-        JsonElement definitions
-    )
+    private static IEnumerable<Row> ListRows(string above, JsonElement schema, JsonElement definitions)
     {
+        var required = ListRequired(schema);
         foreach (var key in schema.GetProperty("properties").EnumerateObject())
         {
             var path = above + key.Name;
@@ -109,10 +133,11 @@ internal static partial class InventoryReference
             var value = WithoutTable(key.Value, definitions) ?? key.Value;
             if (FindExamples(value) is { } examples)
                 about += $" Example: `{Yaml(examples[0])}`.";
-            text.Line($"| `{path}` | {Kind(value)} | {Cell(about)} |");
+            yield return new Row(path, Kind(value), about);
             if (Inner(key.Value) is not { } inner)
                 continue;
-            Keys(text, path + inner.Between, inner.Schema, ListRequired(inner.Schema), definitions);
+            foreach (var row in ListRows(path + inner.Between, inner.Schema, definitions))
+                yield return row;
         }
     }
 

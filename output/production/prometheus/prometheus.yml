@@ -17,6 +17,10 @@ scrape_configs:
     scheme: "https"
     params:
       format: ["prometheus"]
+    metric_relabel_configs:
+      - source_labels: ["__name__", "service"]
+        regex: ".*_leaf_certs_.*;consulgen-.*"
+        action: "drop"
     authorization:
       credentials_file: "/etc/prometheus/consul-production/consul.token"
     tls_config:

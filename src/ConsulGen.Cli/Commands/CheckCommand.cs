@@ -1,6 +1,5 @@
 using CommandLine;
 using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli.Commands;
 

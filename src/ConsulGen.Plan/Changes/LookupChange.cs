@@ -35,7 +35,7 @@ internal sealed record LookupChange(Lookup? Old, Lookup New)
     /// <summary>The denial, if the old inventory gave the user its right, and the new one doesn't.</summary>
     public LookupResult? LostRight => Old is { Denial: null } ? New.Denial : null;
 
-    /// <summary>Decides what the change means for its user. The table is in <c>docs/affected.md</c>.</summary>
+    /// <summary>Decides what the change means for its user. The table is in <c>docs/reference/plans.md</c>.</summary>
     public LookupImpact Impact
     {
         get

@@ -107,7 +107,10 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
             yield return Create([key], "Without it, ConsulGen can neither issue nor renew certificates.");
 
         if (changed.Count > 0 && change.New.Pools.Any(pool => secrets.Datacenters.Contains(pool.Datacenter)))
-            yield return Create(changed, "No deployment reaches a pool. Follow \"Rotate secrets\" in docs/pools.md.");
+            yield return Create(
+                changed,
+                "No deployment reaches a pool. Follow \"Rotate secrets\" in docs/integrations/pools.md."
+            );
 
         UncheckedChange Create(List<EntryChange> entries, string reason) =>
             new(text.Format($"secret {secrets.Describe(entries.Select(e => e.Reference))}"), reason, secrets.Span);

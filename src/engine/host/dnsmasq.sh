@@ -8,7 +8,7 @@
 #   changed_files, has_service_manager, removed_files, source_of
 
 readonly CONTAINER_BRIDGE='@(docker*|br-*|podman*|cni*|nomad)'
-readonly USE_FIXED_ADDRESS='Give containers an address on lo instead: see "Run beside containers" in docs/services.md.'
+readonly USE_FIXED_ADDRESS='Give containers an address on lo instead, as docs/integrations/dns.md shows.'
 
 # Prints the lines that choose dnsmasq's addresses, as they are after this run.
 list_dnsmasq_options() {

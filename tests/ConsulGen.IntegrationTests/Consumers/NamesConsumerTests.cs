@@ -67,7 +67,7 @@ public class NamesConsumerTests
         Assert.InRange(int.Parse(ran.Out, System.Globalization.CultureInfo.InvariantCulture), 0, 150);
     }
 
-    /// <summary>Follows <c>docs/services.md</c>. The addresses appear after unbound has started.</summary>
+    /// <summary>Follows <c>docs/integrations/dns.md</c>. The addresses appear after unbound has started.</summary>
     [ConditionalTheory(Needs.Namespaces, "unbound", "unbound-checkconf", "dig")]
     [InlineData("127.0.0.1", "127.0.0.1")]
     [InlineData("172.17.0.1", "169.254.1.1")]
@@ -91,7 +91,7 @@ public class NamesConsumerTests
                 dig +short -b "$3" "@$4" localhost
                 """,
             directory["docker.conf"],
-            Repository.PathOf("docs/services.md"),
+            Repository.PathOf("docs/integrations/dns.md"),
             client,
             server
         );

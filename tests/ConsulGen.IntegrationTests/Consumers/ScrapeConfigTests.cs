@@ -15,7 +15,7 @@ public sealed partial class ScrapeConfigTests
         Assert.True(ran.ExitCode == 0, ran.Error + ran.Out);
     }
 
-    /// <summary>The files have the names that docs/monitoring.md gives them.</summary>
+    /// <summary>The files have the names that docs/generate/prometheus.md gives them.</summary>
     [ConditionalFact("sid-promtool")]
     public void promtool_accepts_the_files_of_two_examples_together()
     {

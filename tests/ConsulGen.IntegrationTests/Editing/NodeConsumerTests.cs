@@ -18,7 +18,7 @@ public sealed partial class NodeConsumerTests
         {
             ["examples"] = new JsonArray([.. examples]),
             ["strict"] = schema.Out,
-            ["workflow"] = Workflow().Match(DocPage.Text("docs/ci.md")).Groups[1].Value,
+            ["workflow"] = Workflow().Match(DocPage.Text("docs/review/ci.md")).Groups[1].Value,
         };
         var ran = Run.Program(
             "node",

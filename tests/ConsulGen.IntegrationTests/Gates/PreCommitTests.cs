@@ -19,12 +19,12 @@ public sealed class PreCommitTests
         Assert.Matches(@"their bundles\.+Passed", RunHook(scratch));
     }
 
-    /// <summary>The layout of <c>docs/environments.md</c>, with the arguments of <c>docs/ci.md</c>.</summary>
+    /// <summary>The layout of the guide to environments, with the arguments of <c>docs/review/ci.md</c>.</summary>
     [ConditionalFact("git", "pre-commit")]
     public void the_hook_runs_if_only_an_included_file_changes()
     {
         using var scratch = new ScratchDirectory();
-        AddHook(scratch, Regex.Match(DocPage.Text("docs/ci.md"), @"args: \[.*\]").Value);
+        AddHook(scratch, Regex.Match(DocPage.Text("docs/review/ci.md"), @"args: \[.*\]").Value);
         Tool.Run("init", scratch["team/shared/base.yml"]);
         Run.Program("git", ["init", "-q"], directory: scratch["team"]);
         foreach (var name in (string[])["staging", "production"])

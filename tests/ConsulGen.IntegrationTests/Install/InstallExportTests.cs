@@ -150,7 +150,7 @@ public sealed class InstallExportTests : SecretsFixture
     public void only_the_owner_can_read_the_archives_that_the_guide_packs()
     {
         Export("export");
-        var blocks = File.ReadAllText(Repository.PathOf("docs/own-tools.md")).Split("```");
+        var blocks = File.ReadAllText(Repository.PathOf("docs/deploy/install-script.md")).Split("```");
         var commands = blocks.Single(block => block.Contains("mkdir packed", StringComparison.Ordinal))["sh".Length..];
 
         var ran = Run.Program("bash", ["-ec", "umask 022" + commands], directory: Scratch.Path);

@@ -9,7 +9,7 @@ public sealed partial class HostileInputTests
     /// <summary>Longer than a busy machine needs.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(2);
 
-    private const string Page = "docs/limits.md";
+    private const string Page = "docs/reference/limits.md";
 
     public static TheoryData<string> Inputs => [.. HostileInputs.All.Select(i => i.What)];
 

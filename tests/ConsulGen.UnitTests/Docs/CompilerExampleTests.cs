@@ -1,6 +1,6 @@
 namespace ConsulGen.Tests.Docs;
 
-/// <summary>Runs the C# example of <c>docs/architecture.md</c>.</summary>
+/// <summary>Runs the C# example of <c>docs/contributing/architecture.md</c>.</summary>
 public sealed class CompilerExampleTests
 {
     private const string OneServer = "datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }\n";
@@ -18,7 +18,7 @@ public sealed class CompilerExampleTests
     [Fact]
     public void the_guide_shows_this_code()
     {
-        var guide = File.ReadAllText(Repository.PathOf("docs/architecture.md"));
+        var guide = File.ReadAllText(Repository.PathOf("docs/contributing/architecture.md"));
         var shown = guide.Split("```csharp\n")[1].Split("```")[0];
         var source = File.ReadAllText(Repository.PathOf("tests/ConsulGen.UnitTests/Docs/CompilerExampleTests.cs"));
         Assert.Contains(shown, source.Replace("\n        ", "\n", StringComparison.Ordinal), StringComparison.Ordinal);

@@ -4,7 +4,7 @@ namespace ConsulGen.Tests.Docs;
 [Collection(CurrentDirectory.Name)]
 public sealed partial class DocPageTests
 {
-    private const string Tutorial = "docs/tutorial.md";
+    private const string Tutorial = "docs/start/tutorial.md";
 
     public static TheoryData<string> Pages => [.. DocPage.All];
 
@@ -12,13 +12,6 @@ public sealed partial class DocPageTests
 
     [ConditionalFact("git")]
     public void the_tutorial_shows_what_its_commands_print() => shows_what_its_commands_print(Tutorial);
-
-    [Fact]
-    public void the_tutorial_ends_with_the_workflow_of_the_guide()
-    {
-        var workflow = Block().Matches(DocPage.Text(Tutorial)).Last(block => block.Groups["kind"].Value == "yaml");
-        Assert.Contains($"```yaml\n{workflow.Groups["text"]}```", DocPage.Text("docs/ci.md"), StringComparison.Ordinal);
-    }
 
     [Theory]
     [MemberData(nameof(PagesWithoutGit))]
@@ -67,6 +60,20 @@ public sealed partial class DocPageTests
         }
     }
 
+    [Fact]
+    public void messages_templates_and_examples_name_existing_pages()
+    {
+        string[] directories = ["src", "inventories", "schemas", "packaging"];
+        var missing =
+            from directory in directories
+            from file in Directory.GetFiles(Repository.PathOf(directory), "*", SearchOption.AllDirectories)
+            where !file.EndsWith(".pyc", StringComparison.Ordinal)
+            from Match page in PagePath().Matches(File.ReadAllText(file))
+            where !File.Exists(Repository.PathOf(page.Value))
+            select $"{file}: {page.Value}";
+        Assert.Empty(missing);
+    }
+
     /// <summary>SECURITY.md names the test for each promise.</summary>
     [Fact]
     public void security_names_tests_that_exist()
@@ -97,18 +104,14 @@ public sealed partial class DocPageTests
         Block().Matches(DocPage.Text("README.md")).First(b => b.Groups["kind"].Value == "yaml").Groups["text"].Value;
 
     [Fact]
-    public void the_readme_has_the_diagram_of_its_inventory()
+    public void the_readme_lists_the_files_of_its_inventory()
     {
-        using var scratch = new ScratchDirectory();
-        scratch.Write("staging.yml", ReadmeInventory);
-        Assert.Equal(0, CurrentDirectory.Run(scratch.Path, "build", "staging.yml").ExitCode);
-        var diagram = FindDiagram(File.ReadAllText(scratch["output/staging/README.md"]));
-        var readme = DocPage.Text("README.md");
-        var updated = readme.Replace(FindDiagram(readme), diagram, StringComparison.Ordinal);
-        Golden.CheckFile(Repository.PathOf("README.md"), updated);
-
-        static string FindDiagram(string page) =>
-            Block().Matches(page).Single(block => block.Groups["kind"].Value == "mermaid").Value;
+        var bundle = Inputs.Built(Inputs.CompileFiles([new SourceText("staging.yml", ReadmeInventory)], "staging"));
+        var paths = bundle
+            .Files.Select(file => file.Path)
+            .Where(path => !path.StartsWith("hosts/dc1/consul", StringComparison.Ordinal));
+        var lines = string.Join('\n', paths.Order(StringComparer.Ordinal));
+        DocPage.CheckPart("README.md", "tree", $"```text\n{lines}\n```\n");
     }
 
     [Fact]
@@ -124,19 +127,10 @@ public sealed partial class DocPageTests
     }
 
     [Fact]
-    public void the_readme_shows_generated_lines_and_a_finding()
+    public void the_readme_shows_a_finding()
     {
         using var scratch = new ScratchDirectory();
-        var inventory = ReadmeInventory;
-        scratch.Write("staging.yml", inventory);
-        Assert.Equal(0, CurrentDirectory.Run(scratch.Path, "build", "staging.yml").ExitCode);
-        foreach (var file in (string[])["consul.d/consul.hcl", "systemd/system/consul.service"])
-        {
-            var path = "output/staging/hosts/dc1/consul1/rootfs/etc/" + file;
-            DocPage.CheckExcerpt("README.md", "cat " + path, File.ReadAllText(scratch[path]));
-        }
-
-        scratch.Write("staging.yml", inventory.Replace("1:3", "1:4", StringComparison.Ordinal));
+        scratch.Write("staging.yml", ReadmeInventory.Replace("1:3", "1:4", StringComparison.Ordinal));
         var finding = CurrentDirectory.Run(scratch.Path, "lint", "staging.yml").Out;
         DocPage.CheckPart("README.md", "finding", $"```text\n{finding.TrimEnd()}\n```\n");
     }
@@ -228,6 +222,9 @@ public sealed partial class DocPageTests
                 .Matches(page)
                 .Select(m => NoAnchor().Replace(m.Groups[1].Value.ToLowerInvariant(), "").Replace(' ', '-')),
         ];
+
+    [GeneratedRegex(@"\bdocs/[a-z/-]+\.md")]
+    private static partial Regex PagePath();
 
     [GeneratedRegex("^#+ (.+)$", RegexOptions.Multiline)]
     private static partial Regex Heading();

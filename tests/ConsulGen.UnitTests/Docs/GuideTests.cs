@@ -4,8 +4,8 @@ namespace ConsulGen.Tests.Docs;
 public sealed partial class GuideTests
 {
     [Theory]
-    [InlineData("docs/start.md")]
-    [InlineData("docs/monitoring.md")]
+    [InlineData("docs/start/first-cluster.md")]
+    [InlineData("docs/generate/prometheus.md")]
     public void names_files_and_options_that_the_bundle_has(string page)
     {
         var text = DocPage.Text(page);

@@ -3,7 +3,7 @@ namespace ConsulGen.Tests.Docs;
 /// <summary>Each recipe, added to a small inventory, has no warning, and does what its heading says.</summary>
 public sealed partial class RecipeTests
 {
-    private const string Page = "docs/recipes.md";
+    private const string Page = "docs/generate/recipes.md";
 
     private const string Base = """
         consul: { version: 2.0.4 }

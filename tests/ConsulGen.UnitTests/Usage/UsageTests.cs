@@ -29,7 +29,8 @@ public class UsageTests
     [Fact]
     public void every_command_is_on_a_page()
     {
-        var pages = string.Concat(Directory.GetFiles(Repository.PathOf("docs"), "*.md").Select(File.ReadAllText));
+        var guides = DocPage.All.Where(page => !page.StartsWith("docs/reference/", StringComparison.Ordinal));
+        var pages = string.Concat(guides.Select(DocPage.Text));
         Assert.All(AllCommands.Options, o =>
             Assert.Matches($@"consulgen {o.GetCustomAttribute<VerbAttribute>()?.Name}\b", pages)
         );

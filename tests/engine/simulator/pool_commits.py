@@ -14,7 +14,7 @@ EXTERNAL_SERVICE_ID = "nas-nfs"
 
 
 class Stage(NamedTuple):
-    """A step of the rotations in docs/pools.md."""
+    """A step of the rotations in docs/integrations/pools.md."""
 
     secrets: int  # the generation in the secrets directory
     store: int  # the generation in the secret store

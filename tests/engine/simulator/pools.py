@@ -44,7 +44,7 @@ def load_secrets(directory: Path, generation: int) -> Secrets:
 
 
 class PoolStory(Story):
-    """The operator follows docs/pools.md. The cloud doesn't wait for anybody."""
+    """The operator follows docs/integrations/pools.md. The cloud doesn't wait for anybody."""
 
     world: CloudWorld
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash source=common.sh
 # The guide's commands register and deregister through nginx and haproxy. It starts with inventories/ha-lb.yml.
 . "${BASH_SOURCE[0]%/*}/common.sh"
-guide=${BASH_SOURCE[0]%/*}/../../../docs/self-registration.md
+guide=${BASH_SOURCE[0]%/*}/../../../docs/integrations/self-registration.md
 mapfile -t commands < <(print_block sh 1)
 
 cat >"$HOME/service.json" <<'JSON'

@@ -1,5 +1,5 @@
 # shellcheck shell=bash source=common.sh
-# Follows "Run beside containers" of docs/services.md with Docker, Compose, Podman and Nomad. It starts with
+# Follows "Run beside containers" of docs/integrations/dns.md with Docker, Compose, Podman and Nomad. It starts with
 # containers.yml, and needs LAB_ROOTS with "containers" from make-roots.sh.
 #
 #   app1   nftables and dnsmasq, with all four
@@ -9,7 +9,8 @@
 exec </dev/null
 export LAB_SYSTEMS='app1=containers app3=containers'
 guide=$HOME/recipe.md
-sed -n '/^## Run beside containers/,/^## Register/p' "${BASH_SOURCE[0]%/*}/../../../docs/services.md" >"$guide"
+sed -n '/^## Run beside containers/,/^## Let/p' \
+    "${BASH_SOURCE[0]%/*}/../../../docs/integrations/dns.md" >"$guide"
 images=(--volume /usr:/usr:ro empty:1)
 
 # shellcheck disable=SC2016 # These backticks are Markdown.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Follows docs/environments.md and the job of docs/ci.md with their own files. It starts with environments.yml. With
-# NEXT=VERSION, it also upgrades the cluster.
+# Follows docs/generate/environments.md and the job of docs/deploy/automation.md with their own files. It starts with
+# environments.yml. With NEXT=VERSION, it also upgrades the cluster.
 # shellcheck source=common.sh
 source "${BASH_SOURCE[0]%/*}/common.sh"
 docs=${BASH_SOURCE[0]%/*}/../../../docs
@@ -24,7 +24,7 @@ retire() { # HOST ADDRESS
 
 serve_downloads
 mkdir -p "$HOME/team/ansible" && cd "$HOME/team" && git init -q
-awk '/^```/ { file = $2; next } file { print >file }' "$docs/environments.md" "$docs/ci.md"
+awk '/^```/ { file = $2; next } file { print >file }' "$docs/generate/environments.md" "$docs/deploy/automation.md"
 sed -i "s/version: [0-9.]*/$(grep -o 'version: [0-9.]*' "$INVENTORY")/" base.yml
 echo password >"$HOME/.vault-password"
 mkdir ansible/group_vars
@@ -71,7 +71,7 @@ on web1 'useradd billing' && on web2 'useradd billing'
 sed -i -e 's/^acl: .*/acl: { policies: { billing: { key_prefix: { billing\/: write } } } }/' \
     -e '$a\          apps: { billing: { user: billing, policies: [billing] } }' base.yml
 task 'add an app'
-on web1 "$(grep '^sudo -u billing' "$docs/environments.md")"
+on web1 "$(grep '^sudo -u billing' "$docs/generate/environments.md")"
 
 title 'a removal that was committed, but not deployed'
 retire web2 10.1.1.2

@@ -1,4 +1,4 @@
-# The cluster of docs/start.md.
+# The cluster of docs/start/first-cluster.md.
 consulgen: 1
 name: prod
 consul: { version: 1.21.4 }

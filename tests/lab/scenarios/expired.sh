@@ -1,5 +1,5 @@
 # shellcheck shell=bash source=common.sh
-# Certificates expire while the cluster runs, and are replaced as in docs/secrets.md. Needs faketime.
+# Certificates expire while the cluster runs, and are replaced as in docs/operate/secrets.md. Needs faketime.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 title 'first start, with certificates for three minutes'

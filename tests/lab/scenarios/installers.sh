@@ -1,8 +1,8 @@
 # shellcheck shell=bash source=common.sh disable=SC2016 # hosts expand their commands
 # Each host has the owners, modes, links and unit that a popular installer leaves. The scenario takes them over, changes
-# them, reboots them, and undoes the takeover as docs/take-over.md says. Start it with installers.yml.
+# them, reboots them, and undoes the takeover as docs/deploy/take-over.md says. Start it with installers.yml.
 . "${BASH_SOURCE[0]%/*}/common.sh"
-guide=${BASH_SOURCE[0]%/*}/../../../docs/take-over.md
+guide=${BASH_SOURCE[0]%/*}/../../../docs/deploy/take-over.md
 hosts=(server1 web1 web2) consul=$HOME/consul/$VERSION/consul token=00000000-1111-2222-3333-44444444444
 mkdir "$HOME"/{team,secrets,pki} && touch "$output"
 echo "${token}0" >"$HOME/secrets/management.token"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash source=common.sh
 # Upgrades one busy cluster through all versions in CONSUL_BIN_DIR from that of replay.yml on, and rolls the last step
-# back, as docs/upgrade.md says. Each version must be one step from the one before.
+# back, as docs/operate/upgrade.md says. Each version must be one step from the one before.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 has_answer() { [[ $(on web1 'dig +short +time=1 +tries=1 -p 8600 @127.0.0.1 web.service.consul') == 10.0.1.1 ]]; }

@@ -1,8 +1,9 @@
 # shellcheck shell=bash source=common.sh
-# A team follows docs/own-tools.md with its playbook. Its commands run as printed, and the agents show each result.
+# A team follows docs/deploy/install-script.md with its playbook. Its commands run as printed, and the agents show each
+# result.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-guide=${BASH_SOURCE[0]%/*}/../../../docs/own-tools.md
+guide=${BASH_SOURCE[0]%/*}/../../../docs/deploy/install-script.md
 hosts=(server1 server2 server3 web1 web2)
 output=$HOME/printed # The guide has its bundle in ~/output.
 
@@ -30,10 +31,10 @@ print_block yaml 1 | sed "s/version: [0-9.]*/version: $version/" >prod.yml
 ln -s prod/management.token "$(mkdir -m 700 secrets && echo secrets)/management.token"
 
 title 'the first start'
-follow_guide 3
+follow_guide 1
 says "hasn't checked the hosts' files"
 on server1 'test -e /etc/consul.d/initial-management.json'
-follow_guide 4
+follow_guide 2
 for host in "${hosts[@]}"; do send_export "$host"; done
 on server1 '! grep -rqF -f - /etc/consul.d consulgen' <secrets/management.token
 eventually consulgen status prod.yml
@@ -53,7 +54,7 @@ succeeds consulgen apply prod.yml --yes --adopt token:dc1.web1.agent
 title 'a service with its token'
 before=$(processes "${hosts[@]}")
 edit '/^    clients:/a\      services: { web: { port: 80, check: { http: "http://${address}/", interval: 1s } } }'
-follow_guide 5
+follow_guide 3
 eventually is_passing web
 on web1 CONSUL_HTTP_SSL=true consulgen/install.sh ping # The caller's variables change nothing.
 [[ $(processes "${hosts[@]}") == "$before" ]]
@@ -61,19 +62,19 @@ on web1 CONSUL_HTTP_SSL=true consulgen/install.sh ping # The caller's variables 
 title 'a setting that needs a restart'
 start_writer web1
 edit '/^gossip:/i agent: { ports: { dns: 8601 } }'
-follow_guide 5
+follow_guide 3
 consul snapshot inspect before.snap >/dev/null
 for host in "${hosts[@]}"; do api "$host" agent/self | grep '"DNSPort":8601' >/dev/null; done
 check_writes server1
 
 title 'a new gossip key'
 old=$(<secrets/prod/gossip.key)
-rotate_only=$(print_block sh 6 | head -n 2)
+rotate_only=$(print_block sh 4 | head -n 2)
 succeeds bash -e -c "$rotate_only"
 says 'may have an old value of gossip.key' hosts-have-new-secrets
 [[ $(count_keys) == 2 ]]
 fails 'may have an old value' consulgen status prod.yml
-succeeds bash -e -c "$(print_block sh 6 | tail -n +3)" </dev/null
+succeeds bash -e -c "$(print_block sh 4 | tail -n +3)" </dev/null
 never_says Pending
 [[ $(count_keys) == 1 && $(api server1 operator/keyring) != *"$old"* ]]
 
@@ -99,7 +100,7 @@ edit '/web2:/d'
 succeeds consulgen apply prod.yml --yes --prune web2
 says 'Consul still runs on web2'
 on web2 consulgen/install.sh ping
-follow_guide 7
+follow_guide 5
 [[ ! -e export/web2 && $(api server1 catalog/nodes) != *web2* && $(api server1 acl/tokens) != *web2* ]]
 
 title "the server at deploy.api is replaced by the plan's commands"

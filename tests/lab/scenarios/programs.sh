@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Configures the programs of apps.yml, with nothing about Consul but the bundle's files. The PATH must have them.
 
-guide=${BASH_SOURCE[0]%/*}/../../../docs/restart.md
+guide=${BASH_SOURCE[0]%/*}/../../../docs/operate/restart.md
 
 install_programs() { # HOST ADDRESS PROGRAM...
     local program

@@ -1,6 +1,7 @@
 # shellcheck shell=bash source=common.sh
 # Three people change the README's inventory with ten pull requests, of which three are open at a time. Each must pass
-# the README's gate, and the job of docs/ci.md deploys each merge from a new clone. It starts with pull-requests.yml.
+# the README's gate, and the job of docs/deploy/automation.md deploys each merge from a new clone. It starts with
+# pull-requests.yml.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 repository=${BASH_SOURCE[0]%/*}/../../..
 
@@ -55,8 +56,8 @@ prepare
 cd "$HOME"
 exec </dev/null
 version=$(grep -oP 'version: \K[0-9.]+' "$INVENTORY")
-guide=$repository/README.md print_block sh 2 >gate.sh
-guide=$repository/docs/ci.md print_block 'sh deploy-on-merge' 1 >deploy-on-merge.sh
+grep '^consulgen check --base' "$repository/README.md" >gate.sh
+guide=$repository/docs/deploy/automation.md print_block 'sh deploy-on-merge' 1 >deploy-on-merge.sh
 echo password >.vault-password
 export ANSIBLE_VAULT_PASSWORD_FILE=$HOME/.vault-password
 sed -i '1i unset ANSIBLE_VAULT_PASSWORD_FILE' gate.sh

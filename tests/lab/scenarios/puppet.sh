@@ -1,8 +1,8 @@
 # shellcheck shell=bash source=common.sh
-# All hosts of puppet.yml run the manifest of docs/own-tools.md at the same moment.
+# All hosts of puppet.yml run the manifest of docs/deploy/install-script.md at the same moment.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-guide=${BASH_SOURCE[0]%/*}/../../../docs/own-tools.md
+guide=${BASH_SOURCE[0]%/*}/../../../docs/deploy/install-script.md
 hosts=(server1 server2 server3 web1 web2)
 install=/opt/consulgen/host/install.sh
 
@@ -11,7 +11,7 @@ update_cluster() { succeeds consulgen apply "$INVENTORY" -o bundles --yes "$@"; 
 publish() { # [OPTION OF export...]. Each host is its own Puppet server.
     local host
     succeeds consulgen export "$INVENTORY" -o export "$@"
-    bash -e -c "$(print_block sh 8)"
+    bash -e -c "$(print_block sh 6)"
     for host in "${hosts[@]}"; do
         on "$host" "umask 077 && mkdir -p /srv/consulgen && cat >/srv/consulgen/$host.tgz" <"packed/$host.tgz"
     done

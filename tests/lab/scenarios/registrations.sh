@@ -2,7 +2,7 @@
 # Services that register themselves keep working, or a run refuses before it changes anything. It starts with
 # registrations.yml. Their application runs on the operator's machine.
 . "${BASH_SOURCE[0]%/*}/common.sh"
-guide=${BASH_SOURCE[0]%/*}/../../../docs/self-registration.md
+guide=${BASH_SOURCE[0]%/*}/../../../docs/integrations/self-registration.md
 
 # Each place registers the instances shop-PLACE-http and shop-PLACE-ttl, at its address and with its token.
 declare -A addresses=([web]=10.0.1.1 [api]=10.0.1.2 [balanced]=10.0.0.10 [server]=10.0.0.1) tokens=()

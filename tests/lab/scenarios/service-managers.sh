@@ -6,7 +6,7 @@ repository=${BASH_SOURCE[0]%/*}/../../..
 hosts=(systemd1 supervisor1 runit1)
 
 install_runit_service() { # HOST: as the guide says
-    sed -n '\|^#!/bin/sh|,/^exec /p' "$repository/docs/hosts.md" |
+    sed -n '\|^#!/bin/sh|,/^exec /p' "$repository/docs/generate/systemd.md" |
         on "$1" 'install -D /dev/stdin /etc/service/consul/run'
     on "$1" 'systemd-run --quiet runsvdir /etc/service'
     eventually on "$1" 'sv down consul'

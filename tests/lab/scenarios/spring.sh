@@ -2,7 +2,7 @@
 # The preset `spring` and its guide, with the stand-in ../spring.py. No call fails in reboots, or without a leader.
 # It starts with spring.yml.
 . "${BASH_SOURCE[0]%/*}/common.sh"
-guide=${BASH_SOURCE[0]%/*}/../../../docs/spring.md
+guide=${BASH_SOURCE[0]%/*}/../../../docs/integrations/spring.md
 stand_in=${BASH_SOURCE[0]%/*}/../spring.py
 exec </dev/null
 PATH=$HOME/consul/$(consul_version):$PATH

@@ -1,5 +1,5 @@
 # shellcheck shell=bash source=common.sh
-# Follows "Lock out a stolen host" in docs/secrets.md. Afterwards, the cluster accepts none of the old secrets.
+# Follows "Lock out a stolen host" in docs/operate/secrets.md. Afterwards, the cluster accepts none of the old secrets.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 old=$HOME/stolen

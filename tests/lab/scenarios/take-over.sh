@@ -1,9 +1,9 @@
 # shellcheck shell=bash source=common.sh disable=SC2016 # hosts expand their commands
-# Installs the cluster $LAYOUT without ConsulGen, and takes it over with the commands of docs/take-over.md.
+# Installs the cluster $LAYOUT without ConsulGen, and takes it over with the commands of docs/deploy/take-over.md.
 # Start it with take-over.yml. The layouts are package, supervisor, zip and mixed. $VERSION is the release, 1.12 or
 # later for zip. With $NEXT, the cluster is upgraded afterwards.
 . "${BASH_SOURCE[0]%/*}/common.sh"
-guide=${BASH_SOURCE[0]%/*}/../../../docs/take-over.md
+guide=${BASH_SOURCE[0]%/*}/../../../docs/deploy/take-over.md
 servers=(server1 server2 server3) hosts=(server1 server2 server3 web1) agents=4
 consul=$HOME/consul/$VERSION/consul
 key=$("$consul" keygen)

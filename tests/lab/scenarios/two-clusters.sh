@@ -2,7 +2,7 @@
 # One Prometheus watches prod and staging, whose datacenters and nodes have the same names, and Alertmanager posts the
 # alerts to a receiver. It needs two-clusters.yml, and artifacts/monitoring/bin on PATH: see .ci/install-monitoring.
 #
-# Debian sid's Prometheus is set up by the commands of docs/monitoring.md. It lacks Consul's discovery, so
+# Debian sid's Prometheus is set up by the commands of docs/generate/prometheus.md. It lacks Consul's discovery, so
 # conda-forge's runs the jobs that need it. The rules wait 15 seconds instead of minutes.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 docs=$(realpath "${BASH_SOURCE[0]%/*}/../../../docs")
@@ -17,7 +17,7 @@ apply_inventory() { # NAME
 }
 
 print_step() { # NUMBER: the commands of that step in the guide, in its block or after "Run"
-    sed -n '/^## Set up Prometheus/,/^### /p' "$docs/monitoring.md" | awk -v step="$1." '
+    sed -n '/^## Set up Prometheus/,/^### /p' "$docs/generate/prometheus.md" | awk -v step="$1." '
         /^[0-9]\. / { is_in_step = $1 == step }
         /^   ```/ { is_in_block = !is_in_block; next }
         is_in_step && is_in_block

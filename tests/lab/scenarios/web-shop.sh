@@ -3,7 +3,7 @@
 # and while the token of consul-template is rotated. Afterwards, it still gets new backends.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-guide=${BASH_SOURCE[0]%/*}/../../../docs/apps.md
+guide=${BASH_SOURCE[0]%/*}/../../../docs/integrations/apps.md
 
 call_shop() { curl -sS -m 10 -o /dev/null -w '%{http_code} %header{x-backend}\n' nginx1:8000; }
 

@@ -4,10 +4,10 @@
 docs=${BASH_SOURCE[0]%/*}/../../../docs
 hosts=(server1 server2 server3 web1)
 
-run_job() { # NAME of a script in docs/ci.md. It gets a new clone.
+run_job() { # NAME of a script in docs/deploy/automation.md. It gets a new clone.
     rm -rf "$HOME/job"
     git clone -q "$HOME/origin" "$HOME/job"
-    succeeds env -C "$HOME/job" bash -ec "$(guide=$docs/ci.md print_block "sh $1" 1)"
+    succeeds env -C "$HOME/job" bash -ec "$(guide=$docs/deploy/automation.md print_block "sh $1" 1)"
     git pull -q
 }
 

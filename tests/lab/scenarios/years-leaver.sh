@@ -1,5 +1,5 @@
 # shellcheck shell=bash source=years-common.sh
-# Follows "When someone leaves" in docs/secrets.md. Afterwards, the cluster accepts nothing from the old clone.
+# Follows "When someone leaves" in docs/operate/secrets.md. Afterwards, the cluster accepts nothing from the old clone.
 # It adds a second datacenter, whose client is off during the first step.
 . "${BASH_SOURCE[0]%/*}/years-common.sh"
 old=$HOME/old-secrets
@@ -58,9 +58,9 @@ list_working_secrets >"$output"
 says token gossip-key certificate private-key
 
 echo another >"$HOME/.new-password"
-succeeds bash -ec "$(guide=$docs/secrets.md print_block 'sh change-password' 1)"
+succeeds bash -ec "$(guide=$docs/operate/secrets.md print_block 'sh change-password' 1)"
 ANSIBLE_VAULT_PASSWORD_FILE=$HOME/.new-password
-mapfile -t steps < <(guide=$docs/secrets.md print_block 'sh rotate-all' 1)
+mapfile -t steps < <(guide=$docs/operate/secrets.md print_block 'sh rotate-all' 1)
 stop far2
 succeeds bash -ec "${steps[0]}"
 review "${steps[0]}"

@@ -1,5 +1,6 @@
 # shellcheck shell=bash source=years-common.sh
-# The scheduled job of docs/ci.md renews the certificates twice, with an unrelated merge between. Needs faketime.
+# The scheduled job of docs/deploy/automation.md renews the certificates twice, with an unrelated merge between. Needs
+# faketime.
 . "${BASH_SOURCE[0]%/*}/years-common.sh"
 
 lasts_300_days() { read_served_certificate "$1" | openssl x509 -noout -checkend $((300 * 86400)) >/dev/null; }

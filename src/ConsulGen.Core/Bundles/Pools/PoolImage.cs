@@ -67,7 +67,7 @@ public sealed class PoolImage
     }
 
     /// <summary>
-    /// The content of <c>pool.json</c>. Its keys are a public interface, which docs/pools.md describes.
+    /// The content of <c>pool.json</c>. Its keys are a public interface, which docs/reference/pools.md describes.
     /// </summary>
     private MapValue DescribeForTerraform(string userData)
     {

@@ -15,7 +15,7 @@ public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : I
     /// </summary>
     public static readonly ConsulVersion Recommended = new(2, 1, 1);
 
-    /// <summary>What <c>docs/tested.md</c> says, in one sentence.</summary>
+    /// <summary>What <c>docs/reference/tested.md</c> says, in one sentence.</summary>
     public const string Tested =
         "ConsulGen is tested with trial builds of Consul 1.22.7 and 2.1.1, not with HashiCorp's binaries.";
 

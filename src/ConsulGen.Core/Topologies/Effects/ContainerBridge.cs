@@ -15,7 +15,7 @@ public sealed partial record ContainerBridge(string Interface, string Address, s
     /// <summary>The help for a listener on a bridge.</summary>
     public const string UseFixedAddress =
         "Listen on 169.254.1.1, and add that address to `lo` before the agent starts. The section \"Run beside "
-        + "containers\" of docs/services.md shows how.";
+        + "containers\" of docs/integrations/dns.md shows how.";
 
     /// <summary>Docker creates its bridge when it starts. Other runtimes wait for their first container.</summary>
     public bool NeedsContainer => Interface != "docker0";

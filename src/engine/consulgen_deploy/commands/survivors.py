@@ -214,7 +214,10 @@ def describe_impossible_recovery(facts: Facts, recovery: Recovery) -> str:
     manual = [host.name for host in facts.contract.unmanaged_servers_in(recovery.datacenter)]
     manual += [host.name for host in survivors if not can_control(facts.observed, host)]
     if manual:
-        return f"ConsulGen can't control {list_names(manual)}. Follow the manual steps in ConsulGen's docs/recover.md."
+        return (
+            f"ConsulGen can't control {list_names(manual)}. "
+            "Follow the manual steps in ConsulGen's docs/reference/recovery.md."
+        )
     inspections = {record.name: find_inspection(facts.contract, facts.observed, record) for record in recovery.lost}
     # An inspection names no cluster if ConsulGen didn't install the agent.
     foreign = [name for name, found in inspections.items() if found and found.has_data and not found.cluster]

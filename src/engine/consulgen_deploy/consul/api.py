@@ -18,7 +18,7 @@ Json = dict[str, Any]
 
 ANONYMOUS = ""  # A request with this token is sent without any token.
 MAX_AUTHORIZATIONS = 64  # /v1/internal/acl/authorize answers at most this many questions in one request.
-SEE_PERMISSIONS = "ConsulGen's docs/take-over.md lists the required permissions."
+SEE_PERMISSIONS = "ConsulGen's docs/reference/take-over.md lists the required permissions."
 # The rule that a request needs, by the start of its path. Consul 1.7 doesn't name it in its error.
 RIGHTS = {"acl": "acl", "peering": "peering", "session": 'session_prefix ""', "kv": 'key_prefix "consulgen/NAME/"'}
 NO_LEADER = ("No cluster leader", "leadership lost", "leader not found")

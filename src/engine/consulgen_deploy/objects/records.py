@@ -1,4 +1,4 @@
-"""Decides whether ConsulGen owns an object in Consul, and what a run does with it. docs/engine.md has this as a table.
+"""Decides whether ConsulGen owns an object in Consul, and what a run does with it. See docs/contributing/engine.md.
 
 For each managed object, the deployment state has a record: the object's identity, and a fingerprint of the value that a
 run last wrote or adopted. If Consul has something else, somebody else has changed the object.

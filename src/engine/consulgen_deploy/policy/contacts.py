@@ -39,7 +39,7 @@ def describe_unreachable_servers(facts: Facts, datacenter: str, missing: Sequenc
     if len(missing) == len(servers):
         return (
             f"Can't reach any server of {datacenter}, so its health is unknown. Check SSH and the machines. If they "
-            "are gone for good, see ConsulGen's docs/recover.md."
+            "are gone for good, see ConsulGen's docs/operate/recover.md."
         )
     if len(set(members) - set(missing)) < compute_quorum(len(members)):
         return (

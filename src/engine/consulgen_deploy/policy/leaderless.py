@@ -133,7 +133,7 @@ def describe_restore_options(contract: Contract, datacenter: str) -> str:
     if datacenter == cluster.primary_datacenter and cluster.secondaries:
         return (
             f"`consulgen restore` with `--datacenter {datacenter}`. If you have no backup, promote a secondary "
-            "datacenter, as ConsulGen's docs/datacenters.md describes"
+            "datacenter, as ConsulGen's docs/operate/datacenters.md describes"
         )
     return "`consulgen restore`"
 

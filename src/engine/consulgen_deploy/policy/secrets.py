@@ -89,7 +89,7 @@ def is_other_cluster(facts: Facts, datacenter: str, cluster_id: str) -> bool:
 def describe_other_cluster(name: str) -> str:
     return (
         f"These secrets belong to another cluster than {name}. Use its secrets directory. If that is lost, see "
-        "ConsulGen's docs/secrets.md."
+        "ConsulGen's docs/operate/secrets.md."
     )
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the example of docs/ci.md with gitlab-ci-local. Usage: gitlab.sh DIRECTORY CONSULGEN TEST
+# Runs the example of docs/review/ci.md with gitlab-ci-local. Usage: gitlab.sh DIRECTORY CONSULGEN TEST
 # shellcheck source=common.sh
 source "$(dirname -- "${BASH_SOURCE[0]}")/common.sh"
 
@@ -13,7 +13,7 @@ check_out() (
     git fetch -q --depth 1 origin "$commit"
     git checkout -qf FETCH_HEAD
     cp "$tool/packaging/gitlab-ci.yml" included.yml
-    sed -n '/^include:/,/^```/p' "$source_root/docs/ci.md" |
+    sed -n '/^include:/,/^```/p' "$source_root/docs/review/ci.md" |
         sed '$d; s/project: .*/local: included.yml/; s/^ *ref:/.pin:/; /^ *file:/d' >.gitlab-ci.yml
     git add included.yml
 )

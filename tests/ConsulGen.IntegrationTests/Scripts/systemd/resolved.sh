@@ -29,7 +29,7 @@ systemctl stop systemd-resolved
 systemctl start systemd-resolved
 ready
 look consul.service.consul
-# The advice of docs/services.md for Docker, whose bridge appears after systemd-resolved has started.
+# The advice of docs/integrations/dns.md for Docker, whose bridge appears after systemd-resolved has started.
 printf '[Resolve]\nDNSStubListenerExtra=172.17.0.1\n' >>/etc/systemd/resolved.conf
 systemctl restart systemd-resolved
 ready
