@@ -1,13 +1,11 @@
 # yaml-language-server: $schema=../schemas/inventory.schema.json
 #
-# Three datacenters that are connected over the WAN. They share a gossip key, a CA and ACLs. dc2 uses supervisor instead
-# of systemd, and dc3 is reachable at public addresses. It passes `consulgen lint --profile production`.
+# Three datacenters that are connected over the WAN. They share a gossip key, a CA and ACLs. The clients of dc2 use
+# supervisor, and dc3 is reachable at public addresses. It passes `consulgen lint --profile production`.
 consulgen: 1
 name: multi-dc
 
 consul: { version: 2.1.1 }
-lint:
-  ignore: { known-bad-release: "dc2 has no systemd, so we run `consulgen status` after each start of its servers" }
 
 agent:                                # for every agent, with Consul's own keys
   data_dir: /opt/consul
@@ -50,14 +48,14 @@ datacenters:
               agent: { data_dir: /opt/consul-second }
 
   dc2:
-    consul: { service_manager: supervisor }
-    supervisor: { stopwaitsecs: 60 }
     servers:
       hosts:
         dc2-server1: { address: 10.2.1.10, zone: d }
         dc2-server2: { address: 10.2.2.10, zone: e }
         dc2-server3: { address: 10.2.3.10, zone: f }
     clients:
+      consul: { service_manager: supervisor }
+      supervisor: { stopwaitsecs: 60 }
       hosts:
         db1:
           address: 10.2.1.21

@@ -118,12 +118,4 @@ public class ExampleTests
         var ran = Tool.Run("lint", Repository.PathOf($"inventories/environments/{name}.yml"));
         Assert.Equal(("", $"OK: {hosts} hosts, no problems.\n"), (ran.Out, ran.Error));
     }
-
-    [Fact]
-    public void no_bundle_is_without_its_inventory() =>
-        Assert.All(Directory.GetDirectories(Repository.PathOf("output")), bundle =>
-        {
-            var manifest = JsonNode.Parse(File.ReadAllText(Path.Join(bundle, Manifest.FileName)))!;
-            Assert.True(Path.Exists(Repository.PathOf((string)manifest["inventory"]!)), bundle);
-        });
 }

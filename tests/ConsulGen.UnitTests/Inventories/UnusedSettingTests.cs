@@ -35,7 +35,7 @@ public sealed class UnusedSettingTests
 
     [Theory]
     [InlineData("2.0.0", "colour", "config-entry-key")]
-    [InlineData("2.0.4", "colour", "unknown-entry-key")]
+    [InlineData("2.0.4", "colour", "config-entry-key")]
     [InlineData("1.21.4+ent", "colour", "unknown-entry-key")]
     [InlineData("2.1.1", "valeu", "config-entry-key")]
     [InlineData("2.0.4", "invert", "config-entry-key")]

@@ -1,4 +1,5 @@
 using System.Net;
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using NJsonSchema;
@@ -236,7 +237,12 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         return KeyOwners.Suggest(key);
 
         SchemaPlace? Find(JsonSchema start) =>
-            SchemaPlace.ListFrom(start).FirstOrDefault(at => EndsWithWords(at.Path) && Fits(written, at.Schema));
+            SchemaPlace
+                .ListFrom(start)
+                .FirstOrDefault(at => EndsWithWords(at.Path) && Fits(written, at.Schema) && !NeedsEnterprise(at));
+
+        static bool NeedsEnterprise(SchemaPlace at) =>
+            at.Path is ["agent", var name, ..] && AgentKeys.Instance.Find(name) is { Since.General.IsEnterprise: true };
 
         bool EndsWithWords(ImmutableArray<string> path) =>
             Enumerable.Range(0, path.Length).Any(skipped => string.Join('_', path.Skip(skipped)) == words);
