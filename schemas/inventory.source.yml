@@ -1695,12 +1695,12 @@ definitions:
               pattern: "^([0-9]{1,9}(ms|s|m|h|d|w|y))+$"
               x-expected: a duration such as "15s"
             refresh_interval:
-              description: Time between two look-ups of this job's services in Consul. Prometheus's default is 30s.
+              description: Time between two lookups of this job's services in Consul. Prometheus's default is 30s.
               type: [string, "null"]
               pattern: "^([0-9]{1,9}(ms|s|m|h|d|w|y))+$"
               x-expected: a duration such as "15s"
             allow_stale:
-              description: Whether each server may answer this job's look-ups, and not only the leader.
+              description: Whether each server may answer this job's lookups, and not only the leader.
               type: [boolean, "null"]
               default: true
             meta_labels:

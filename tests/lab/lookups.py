@@ -1,7 +1,7 @@
 """Usage: lookups.py UPSTREAM NAME...
 
 Runs on a host. Looks up these DNS names and the instances of an upstream at the local agent, five times a second.
-Prints a line for each round, with the look-ups that have found nothing.
+Prints a line for each round, with the lookups that have found nothing.
 """
 
 import json

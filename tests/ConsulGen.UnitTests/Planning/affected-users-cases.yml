@@ -459,7 +459,7 @@ safe:
     edits:
       - replace: '10.1.9.1'
         with: '10.1.9.2'
-  users drop a look-up, and read a wider prefix:
+  users drop a lookup, and read a wider prefix:
     edits:
       - delete: 'active.vault, '
       - replace: 'keys: [store/limits]'

@@ -38,7 +38,7 @@ END
         on "$1" 'cat >/etc/systemd/system/nomad.service && systemctl enable --quiet --now nomad'
 }
 
-start_job() { # HOST DRIVER SETTINGS RESOLVE: its web server shows the time of its last look-up and registration
+start_job() { # HOST DRIVER SETTINGS RESOLVE: its web server shows the time of its last lookup and registration
     local register='curl -fs -m 3 -X PUT -d \"{\\\"Name\\\": \\\"job\\\"}\" 169.254.1.1:8500/v1/agent/service/register'
     local loop="while :; do $4 && $register && date +%s >index.html; sleep 1; done"
     on server1 'nomad job run -detach -' &>"$output" <<END

@@ -18,7 +18,7 @@ change_while_asking() { # TITLE [SED EXPRESSION...]
     change "$@" -- --prune-all
     eventually has_two_instances
     kill "$asker"
-    echo "$(wc -l <"$HOME/answers") look-ups, of which $(grep -cx 0 "$HOME/answers" || :) had no instance"
+    echo "$(wc -l <"$HOME/answers") lookups, of which $(grep -cx 0 "$HOME/answers" || :) had no instance"
     # The look-ups have seen a replacement, and no gap.
     grep -qx 1 "$HOME/answers"
     [[ $(sort -n "$HOME/answers" | head -n 1) != 0 ]]

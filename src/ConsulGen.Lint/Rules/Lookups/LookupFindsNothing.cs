@@ -30,7 +30,7 @@ internal sealed class LookupFindsNothing : LintRule
             Outcome.NoMatch when lookup.Kind == LookupKind.ScrapeJob =>
                 "Correct the job's `tags`, its `keep` and `drop` rules, or the values that they read.",
             Outcome.NoMatch =>
-                "Correct the look-up, or add an instance that fits. An app declares its own tags in `registers`.",
+                "Correct the lookup, or add an instance that fits. An app declares its own tags in `registers`.",
             Outcome.UndeclaredService when InventoryScope.RestrictsRegistration(topology) =>
                 EmptyLookups.SuggestService(lookup, topology),
             Outcome.UndeclaredObject when lookup.Target.Kind == TargetKind.Query && ShowsAllQueries(topology) =>

@@ -27,7 +27,7 @@ internal sealed class LookupBroken : LookupRisk
 
     protected override Loss? FindLoss(LookupChange lookup, TopologyChange change)
     {
-        const string OrRemove = "If nobody needs the answer any more, remove the look-up too.";
+        const string OrRemove = "If nobody needs the answer any more, remove the lookup too.";
         if (lookup.LostWay is { } way)
             return new Loss($"can't be looked up, because {way}", $"Give these hosts the old setting. {OrRemove}");
         var next = lookup.LostRight ?? lookup.New.Answer;

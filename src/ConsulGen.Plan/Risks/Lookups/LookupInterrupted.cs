@@ -81,7 +81,7 @@ internal sealed class LookupInterrupted : RiskRule
         }
 
         if (next.Count == 0)
-            return $"{Describe(old)} can leave the answer before the look-up changes.";
+            return $"{Describe(old)} can leave the answer before the lookup changes.";
         if (!gap.TargetChangesFirst)
             return $"{Describe(old)} can leave the answer before {DescribeArriving(dependency)} is in it.";
         var first = lookup switch
@@ -98,7 +98,7 @@ internal sealed class LookupInterrupted : RiskRule
     {
         var (lookup, _, old, next) = gap.Dependency;
         if (next.Count == 0)
-            return $"{Split} First change the look-up, and keep {Describe(old)}. Then deploy the rest.";
+            return $"{Split} First change the lookup, and keep {Describe(old)}. Then deploy the rest.";
         var arriving = DescribeArriving(gap.Dependency);
         if (!gap.TargetChangesFirst)
         {

@@ -49,7 +49,7 @@ internal sealed class OnlyInstanceRestarts : RiskRule
         report(
             Severity.Warning,
             hosts[0].Span,
-            $"Look-ups of {names} find nothing for some seconds, while {DescribeRestart(hosts, change)}. {reason}"
+            $"Lookups of {names} find nothing for some seconds, while {DescribeRestart(hosts, change)}. {reason}"
                 + LookupRisk.DescribeUsers(lookups, services.Count > 1 ? "them" : "it"),
             help,
             hosts.Select(host => host.Name),

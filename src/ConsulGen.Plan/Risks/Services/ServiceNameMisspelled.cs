@@ -24,7 +24,7 @@ internal sealed class ServiceNameMisspelled : RiskRule
                 FindSpan(instances.First().Definition),
                 $"The new service {instances.Key.New} takes {Quantity.Format(instances.Count(), "instance")} from "
                     + $"{instances.Key.Old}, and their names differ by one letter.",
-                $"Check the spelling. Look-ups of {instances.Key.Old} won't find what gets the new name.",
+                $"Check the spelling. Lookups of {instances.Key.Old} won't find what gets the new name.",
                 instances.Select(instance => instance.Agent.Name),
                 users: [new(UserKind.Service, instances.Key.Old)]
             );

@@ -93,7 +93,7 @@ def await_other_instances(
 
 
 def await_replacements(run: Run, agents: Sequence[HostRecord], awaits_absent_hosts: bool) -> None:
-    """Returns once these old agents can go without leaving a look-up empty that other instances are meant to answer.
+    """Returns once these old agents can go without leaving a lookup empty that other instances are meant to answer.
 
     The checks of a new instance are critical until they have run, and no gate waits for that. Raises DeployError.
 
