@@ -51,7 +51,8 @@ internal static class BuildCommand
         {
             HidesInfos = context.IsQuiet && options.FailOn > Severity.Info,
         };
-        var code = FindingReport.Write([FindingReport.RemoveReleaseAge(compilation, options.FailOn)], format, options, context);
+        var reported = FindingReport.RemoveReleaseAge(compilation, options.FailOn);
+        var code = FindingReport.Write([reported], format, options, context);
         if (code != ExitCode.Ok)
             return code;
         // With --fail-on above error, the inventory can still have errors.

@@ -30,7 +30,7 @@ internal sealed class BackendOnLoopback : LintRule
         var role = listener.Role.Key;
         if (name is "server" or "serf_lan" or "serf_wan")
             return "Set `bind_addr` to the host's address.";
-        if (name == "http" && agent.Ports.Https.IsOpen)
+        if (name == "http" && (agent.Ports.Https.IsOpen || (agent.Tls.IsOn && agent.Acl.IsOn)))
             return $"Forward HTTPS: `listeners: {{ {role}: [https] }}`. Plain HTTP would send tokens in clear text.";
         return $"On the {role}, set `agent.addresses.{name}` to `\"127.0.0.1 ${{address}}\"`. This opens the port to "
             + "the network, so protect it with ACLs or a firewall.";

@@ -19,7 +19,7 @@ internal sealed class ConnectionLimitBehindProxy : LintRule
                 $"This load balancer can open only {limited.First().Limit} connections to each agent "
                     + $"({HostList.Summarize(agents)}). All its users share this limit, because agents see only the "
                     + $"load balancer's address.",
-                $"On these agents, raise `limits.http_max_conns_per_client` to the total that all users need, such as "
+                $"On these hosts, raise `agent.limits.http_max_conns_per_client` to what all users need, such as "
                     + $"1000."
             );
         }

@@ -16,8 +16,8 @@ internal sealed class ListenerWithoutBackend : LintRule
                     listener.Name.Name == "grpc" && topology.Agents.All(a => a.Version.Has(Feature.GrpcTlsPort))
                         ? "Forward `grpc_tls` instead, or remove the listener. `ports.grpc` would work too, but it "
                             + "sends tokens and keys without TLS."
-                        : $"Set `ports.{listener.Name.Name}: {listener.Name.Standard}` on the {listener.Role.Key}, or "
-                            + $"remove the listener."
+                        : $"Set `agent.ports.{listener.Name.Name}: {listener.Name.Standard}` on the "
+                            + $"{listener.Role.Key}, or remove the listener."
                 );
     }
 }
