@@ -6,6 +6,20 @@ internal static class BundleReader
     /// <summary>The number of files for each run of a script, which has a time limit.</summary>
     private const int Batch = 50;
 
+    /// <summary>Few random inventories avoid these errors, and no reader of a file minds them.</summary>
+    private static readonly string[] HarmlessErrors =
+    [
+        "acl-undecided",
+        "alertmanager-missing",
+        "alerts-never-fire",
+        "api-unencrypted",
+        "backend-on-loopback",
+        "firewall-blocks-ui",
+        "firewall-without-prometheus",
+        "restriction-not-enforced",
+        "scrape-unreachable-agent",
+    ];
+
     private const string ProxiesAndFirewall = """
         consul: { version: 1.21.4 }
         agent: { client_addr: 0.0.0.0 }
@@ -61,10 +75,7 @@ internal static class BundleReader
             {
                 var text = HostileInventory.Text(seed, HostileInventory.ValueOf(seed), version, key);
                 var compilation = Inputs.CompileFiles([new SourceText("inventory.yml", text)], "inventory");
-                // Few random inventories avoid these errors, and no reader of a file minds them.
-                var findings = compilation.Findings.RemoveAll(finding =>
-                    finding.Rule is "alertmanager-missing" or "scrape-unreachable-agent"
-                );
+                var findings = compilation.Findings.RemoveAll(finding => HarmlessErrors.Contains(finding.Rule));
                 compilation = compilation with { Findings = findings };
                 if (compilation.Build(new DeployEmitter(), vendor: true) is not { } bundle)
                     continue;

@@ -79,7 +79,10 @@ public sealed class InstallScriptTests : IDisposable
     public void removes_a_host_without_those_hashes()
     {
         Assert.Equal(0, _host.Install().ExitCode);
-        File.Delete(_host.HostDirectory + "/install.conf");
+        var settings = _host.HostDirectory + "/install.conf";
+        var lines = File.ReadAllLines(settings);
+        const string Known = "^(cluster|datacenter|node|identity|role|unit|service_manager)=";
+        File.WriteAllLines(settings, lines.Where(line => Regex.IsMatch(line, Known)));
 
         Assert.Equal(0, _host.Call("remove").ExitCode);
         Assert.False(File.Exists(_host.Root + Config));

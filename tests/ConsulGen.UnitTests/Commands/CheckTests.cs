@@ -401,7 +401,8 @@ public sealed class CheckTests : IDisposable
     public void infos_are_not_repeated_for_each_change()
     {
         Edit("2.1.1 }", "1.21.4 }\nlint: { ignore: { known-bad-release: only infos are left } }");
-        Assert.Contains("unmaintained-release", Consulgen(0, "build " + Shop));
+        Assert.Contains("unmaintained-release", Consulgen(0, "lint " + Shop));
+        Assert.DoesNotContain("info", Consulgen(0, "build " + Shop));
         Assert.DoesNotContain("info", Consulgen(0, "build -q " + Shop));
         Assert.Contains("info", Consulgen(1, "build -q --fail-on info " + Shop));
         Commit();

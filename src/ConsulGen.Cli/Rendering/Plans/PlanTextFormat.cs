@@ -83,7 +83,8 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
         WriteFindings(parts.Findings);
         WriteSection("Not checked", Describe(parts.Unchecked));
         WriteSection("Changes", Describe(parts.Changes));
-        WriteSection("Removed files", HostFiles.DescribeRemoved(plan));
+        if (ListCommands(plan).Any())
+            WriteSection("Removed files", HostFiles.DescribeRemoved(plan));
         WriteSection("Before", plan.Before);
         WriteSection("Order", PlanText.Order(plan).Select((line, i) => $"{i + 1}. {line}"));
         WriteSection("Apply", ListCommands(plan));

@@ -40,7 +40,8 @@ internal sealed class UpgradeUnprepared : RiskRule
                     $"{datacenter.Name} {(level == Severity.Error ? "isn't" : "may not be")} ready for the upgrade "
                         + $"from Consul {from} to {to}. {note.Consequence}",
                     $"{note.Help} Do this {DescribeTiming(note)} the upgrade.",
-                    servers.Select(s => s.Name)
+                    servers.Select(s => s.Name),
+                    datacenter: datacenter.Name
                 );
             }
         }

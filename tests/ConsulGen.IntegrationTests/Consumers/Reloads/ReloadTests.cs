@@ -96,7 +96,9 @@ public sealed class ReloadTests
         var rows = ReloadRow.All.Select(r => r.Key).ToHashSet(StringComparer.Ordinal);
         // A key can also show the effect of its parents and children.
         Assert.All(
-            AgentKeys.Instance.All.Where(k => k.ReloadableSince is not null && !k.IsEnterprise).Select(k => k.Path),
+            from key in AgentKeys.Instance.All
+            where key is { ReloadableSince: not null, IsEnterprise: false, Since.General.IsEnterprise: false }
+            select key.Path,
             path =>
                 Assert.Contains(rows, r =>
                     $"{path}.".StartsWith($"{r}.", StringComparison.Ordinal)

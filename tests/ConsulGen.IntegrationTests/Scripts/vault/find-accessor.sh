@@ -3,6 +3,8 @@
 cat >prod.yml <<'END'
 consul: { version: 1.21.4 }
 acl: true
+gossip: false
+tls: false
 datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }
 END
 echo harmless >password

@@ -1,5 +1,5 @@
 # The password of a load balancer's site doesn't travel on to the agents in plain text.
-# snapshot: */zz-*#Authorization|proxy_pass
+# snapshot: */zz-*#password.on|Authorization|proxy_pass
 consul: { version: 1.21.4 }
 agent: { client_addr: 0.0.0.0, limits: { http_max_conns_per_client: 1000 } }
 firewall: nftables

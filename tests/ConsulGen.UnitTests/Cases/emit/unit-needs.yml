@@ -1,4 +1,5 @@
 # snapshot units: */s1/*/consul.service#^(RequiresMountsFor|SupplementaryGroups|ReadWritePaths)= */s1/*/consul-backup.service#^RequiresMountsFor=
+# snapshot setup: */s1/setup.sh#install.-d
 # snapshot install: */install.conf#^(directory|agent_file|team_path|team_group|selinux_port)=
 consul: { version: 1.21.4 }
 lint: { ignore: { unit-need-not-created: "The hosts have these.", single-server: "One shows the files." } }
