@@ -4,6 +4,9 @@ namespace ConsulGen.Tests.Support;
 /// <param name="most">The largest number of settings on a level.</param>
 internal sealed partial class RandomInventory(int seed, int most = 3)
 {
+    /// <summary>As <see cref="Key"/>, it lets each load balancer forward a port.</summary>
+    public const string Listeners = "listeners";
+
     private static readonly JsonObject Schema = (JsonObject)
         JsonNode.Parse(File.ReadAllText(Repository.PathOf("schemas/inventory.schema.json")))!;
 
@@ -44,7 +47,7 @@ internal sealed partial class RandomInventory(int seed, int most = 3)
     /// <summary>Consul's version. Empty for any.</summary>
     public string Version { get; init; } = "";
 
-    /// <summary>A top-level key that the inventory must have. Empty for none.</summary>
+    /// <summary>A top-level key that the inventory must have, or <see cref="Listeners"/>. Empty for none.</summary>
     public string Key { get; init; } = "";
 
     /// <summary>Two of three inventories contain random mistakes.</summary>
@@ -64,7 +67,7 @@ internal sealed partial class RandomInventory(int seed, int most = 3)
             };
         if (Version.Length > 0)
             root["consul"] = new JsonObject { ["version"] = Version };
-        if (Key.Length > 0)
+        if (Key is not ("" or Listeners))
             root[Key] = Of(Schema["properties"]![Key]!.AsObject(), 0);
         Settings(root, Part(null), except: "datacenters");
         var datacenters = new JsonObject();
@@ -98,6 +101,8 @@ internal sealed partial class RandomInventory(int seed, int most = 3)
         {
             ["hosts"] = new JsonObject { ["l1"] = new JsonObject { ["address"] = $"10.{number}.2.1" } },
         };
+        if (Key == Listeners)
+            balancers[Listeners] = new JsonObject { ["servers"] = new JsonArray("http") };
         Settings(balancers, Part("load_balancers"), "hosts");
         datacenter["load_balancers"] = balancers;
         return datacenter;

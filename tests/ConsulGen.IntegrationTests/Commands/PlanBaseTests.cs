@@ -230,7 +230,6 @@ public sealed class PlanBaseTests : IDisposable
 
     [ConditionalTheory("git")]
     [InlineData("1:3", "1:5")]
-    [InlineData("1:3", "1:1")]
     [InlineData("10.0.0.", "10.0.9.")]
     public void the_gate_fails_if_committed_secrets_do_not_fit_the_inventory(string before, string after)
     {

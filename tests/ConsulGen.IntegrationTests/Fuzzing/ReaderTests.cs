@@ -21,7 +21,8 @@ public sealed class ReaderTests
     private static string NginxScript => TestScript.Read("nginx/test-files.sh");
 
     [ConditionalFact(Needs.Namespaces, "nginx", Module)]
-    public void nginx_accepts_the_files_of_random_inventories() => BundleReader.Read(NginxFile, NginxScript);
+    public void nginx_accepts_the_files_of_random_inventories() =>
+        BundleReader.Read(NginxFile, NginxScript, key: RandomInventory.Listeners);
 
     [ConditionalFact(Needs.Namespaces, "nginx", Module)]
     public void nginx_reads_special_characters_in_the_header_as_a_comment() =>

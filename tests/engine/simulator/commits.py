@@ -290,7 +290,8 @@ def list_commands(directory: Path) -> list[list[str]]:
         commands.append(["cp", f"{directory}/secrets{parent}", copy])
         commands += [[*secrets, copy, *options] for options in rotations]
         if not rotations:
-            commands += [["secrets", f"{directory}/fewer.yml", "--quiet", "-o", copy], [*secrets, copy]]
+            fewer = ["secrets", f"{directory}/fewer.yml", "--quiet", "-o", copy]
+            commands += [[*fewer, "--drop-previous", "unused"], [*secrets, copy]]
     return commands + pool_commits.list_commands(directory)
 
 

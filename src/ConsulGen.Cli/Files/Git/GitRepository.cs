@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace ConsulGen.Cli;
@@ -17,6 +18,9 @@ internal sealed class GitRepository : IDisposable
     private readonly GitBatch _filters;
     private readonly GitBatch _ignores;
     private readonly DirectoryAnswers<List<GitEntry>> _index;
+
+    /// <summary>Each inventory asks for the same search.</summary>
+    private readonly ConcurrentDictionary<(string, string?), string[]> _searches = [];
 
     /// <remarks>Use <see cref="GitSession.FindRepository"/>.</remarks>
     public GitRepository(string root, GitSession session)
@@ -128,6 +132,14 @@ internal sealed class GitRepository : IDisposable
     /// <returns>Paths from the root. It leaves out files that are larger than the limit.</returns>
     public IEnumerable<(string Path, string Text)> SearchTracked(string expression, string? skipped, int maxBytes)
     {
+        foreach (var path in _searches.GetOrAdd((expression, skipped), Search))
+            if (FindObject($":0:{path}") is { } file && ReadStored(file.Hash, maxBytes) is { } bytes)
+                yield return (path, Encoding.UTF8.GetString(bytes));
+    }
+
+    private string[] Search((string Expression, string? Skipped) search)
+    {
+        var (expression, skipped) = search;
         var start = Start("grep", "--cached", "--no-recurse-submodules", "--no-color", "-lzIE", "-e", expression, "--");
         start.ArgumentList.Remove("--literal-pathspecs");
         start.Environment["LC_ALL"] = "C";
@@ -135,9 +147,7 @@ internal sealed class GitRepository : IDisposable
             start.ArgumentList.Add(":(exclude)" + skipped);
         var result = ExternalProgram.Run(start, "");
         var paths = result.ExitCode == 1 ? "" : Check(result).Output;
-        foreach (var path in paths.Split('\0', StringSplitOptions.RemoveEmptyEntries))
-            if (FindObject($":0:{path}") is { } file && ReadStored(file.Hash, maxBytes) is { } bytes)
-                yield return (path, Encoding.UTF8.GetString(bytes));
+        return paths.Split('\0', StringSplitOptions.RemoveEmptyEntries);
     }
 
     /// <summary>The name of the filter that stores a file, such as <c>git-crypt</c>. Null if it has none.</summary>

@@ -32,6 +32,7 @@ from .tokens import (
     ANONYMOUS_ID,
     ANONYMOUS_NAME,
     MANAGEMENT,
+    POOL_MANAGEMENT,
     describe_foreign_token,
     describe_replaced_token,
     leave_out_imported_tokens,
@@ -168,6 +169,7 @@ def report_foreign_tokens(scope: Scope, foreign: dict[str, str]) -> None:
 
     foreign: the accessor IDs of the bundle's tokens that somebody else has created, by name.
     """
+    foreign = {name: accessor for name, accessor in foreign.items() if not POOL_MANAGEMENT.match(name)}
     if not foreign:
         return
     # A restore must finish first. The next deployment then reports the tokens.

@@ -6,6 +6,7 @@ secret, and the two values of a rotated token are two separate tokens in Consul.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
@@ -19,6 +20,8 @@ from .changes import Item, Loss, Verb
 from .kind import Scope, ScopeView
 
 MANAGEMENT = "management"
+# Such as dc1.servers.management. Consul itself creates this token, when a pool of servers starts.
+POOL_MANAGEMENT = re.compile(r"[^.]+\.[^.]+\.management\b")
 ANONYMOUS_NAME = "anonymous"
 ANONYMOUS_ID = "00000000-0000-0000-0000-000000000002"
 GLOBAL_MANAGEMENT_ID = "00000000-0000-0000-0000-000000000001"  # of Consul's built-in policy

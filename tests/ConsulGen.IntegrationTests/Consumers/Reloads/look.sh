@@ -115,6 +115,13 @@ other() {
     )
 }
 
+# Whether the server answers Status.Ping on its RPC port. The request is in MessagePack, with a header of 32 bytes.
+answers_ping() {
+    exec 3<>"/dev/tcp/$at/8300"
+    printf '\0\x82\xadServiceMethod\xabStatus.Ping\xa3Seq\x01\x80' >&3
+    read -r -n 1 -t 5 _ <&3
+}
+
 reaches() { [[ $(status /v1/kv/none) == 404 ]]; }
 
 # Whether the client reaches its server by a new connection.
