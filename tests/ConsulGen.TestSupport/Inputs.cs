@@ -123,7 +123,6 @@ internal static class Inputs
             Path.GetFileNameWithoutExtension(path)
         );
 
-    /// <summary>The bundle of an inventory without errors.</summary>
     /// <summary>The bundle with each host's <c>install.conf</c> and <c>secrets.json</c>.</summary>
     public static Bundle Build(string yaml, bool vendor = false)
     {
