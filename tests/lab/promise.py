@@ -14,6 +14,7 @@ import sys
 from pathlib import Path
 
 BUNDLE, SECRETS, RUN = Path(sys.argv[1]), Path(sys.argv[2]), Path(os.environ["LAB"], "run")
+IS_FEDERATED = not re.search(r"^federation: (none|peering)", Path(os.environ["INVENTORY"]).read_text(), re.MULTILINE)
 problems = []
 
 
@@ -181,7 +182,7 @@ def check_datacenter(agents, all_agents):
     expect(f"{first.datacenter}: nodes", nodes, {name for name, _, _ in wanted})
     peers = {(peer["Node"], peer["Voter"]) for peer in first.ask("operator/raft/configuration")["Servers"]}
     expect(f"{first.datacenter}: voters", peers, {(host.setting("node_name"), True) for host in servers})
-    federated = {host.datacenter for host in all_agents if host.secrets == first.secrets}
+    federated = {host.datacenter for host in (all_agents if IS_FEDERATED else agents)}
     expect(f"{first.datacenter}: datacenters", set(first.ask("catalog/datacenters")), federated)
     if (first.secrets / "gossip.key").exists():
         check_gossip_keys(first)

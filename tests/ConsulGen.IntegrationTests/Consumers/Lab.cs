@@ -3,12 +3,18 @@ namespace ConsulGen.Tests.Consumers;
 /// <summary>Runs a scenario on real machines for an inventory: <c>tests/lab/lab.sh</c> explains its commands.</summary>
 internal static class Lab
 {
+    /// <summary>The release of Consul that the inventories in <see cref="Scenarios"/> name.</summary>
+    public const string WrittenVersion = "1.21.4";
+
     private const string ReportFailure = """trap 'echo "line $LINENO failed: $BASH_COMMAND" >&2' ERR; """;
+
+    public static readonly string Scenarios = Repository.PathOf("tests/lab/scenarios");
 
     private static readonly string Script = Repository.PathOf("tests/lab/lab.sh");
 
     /// <summary>Runs a bash script that stops at the first failing command.</summary>
     /// <param name="name">The bundle's name.</param>
+    /// <param name="inventory">One that <see cref="LabInventoryTests"/> builds.</param>
     /// <param name="environment">Variables for lab.sh.</param>
     /// <returns>The script's output.</returns>
     public static string Run(string name, string inventory, string script, params (string, string)[] environment)
@@ -18,7 +24,7 @@ internal static class Lab
             "bash",
             [
                 Script,
-                directory.Write(name + ".yml", inventory),
+                directory.WriteExactly(name + ".yml", inventory),
                 "-e",
                 directory.Write("script", ReportFailure + script),
             ],
@@ -41,14 +47,20 @@ internal static class Lab
         params (string, string)[] environment
     )
     {
-        var directory = Repository.PathOf("tests/lab/scenarios");
-        var inventory = File.ReadAllText($"{directory}/{name}.yml")
-            .Replace("1.21.4", version, StringComparison.Ordinal);
+        var script = $"{variables} bash {Shell.Word($"{Scenarios}/{scenario}.sh")}";
+        return Run("prod", Inventory(name, version), script, environment);
+    }
+
+    /// <summary>An inventory of <c>tests/lab/scenarios</c>, for this release of Consul.</summary>
+    public static string Inventory(string name, string version)
+    {
+        var inventory = File.ReadAllText($"{Scenarios}/{name}.yml")
+            .Replace(WrittenVersion, version, StringComparison.Ordinal);
         // The scenarios call the API and DNS from other hosts, also in versions that have one token for both.
         var hasAcls = Regex.IsMatch(inventory, "(?m)^acl:(?! false)");
-        if (hasAcls && ConsulVersion.Parse(version) < ConsulVersion.Parse("1.17.0"))
-            inventory = IgnoreRule(inventory, "default-token-exposed");
-        return Run("prod", inventory, $"{variables} bash {Shell.Word($"{directory}/{scenario}.sh")}", environment);
+        return hasAcls && ConsulVersion.Parse(version) < ConsulVersion.Parse("1.17.0")
+            ? IgnoreRule(inventory, "default-token-exposed")
+            : inventory;
     }
 
     private static string IgnoreRule(string inventory, string rule)

@@ -9,15 +9,7 @@ public class LateNetworkTests
     public void servers_that_start_without_a_network_are_one_cluster_once_it_is_there(string version)
     {
         using var cluster = new LiveCluster(version);
-        var bundle = cluster.Build([
-            new SourceText(
-                "late.yml",
-                $$"""
-                consul: { version: {{version}} }
-                datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
-                """
-            ),
-        ]);
+        var bundle = cluster.Build([new SourceText("late.yml", Lab.Inventory("late-network", version))]);
         foreach (var host in cluster.Agents.Keys)
         {
             cluster.Install(bundle, host);

@@ -19,7 +19,7 @@ public class LiveAlertTests
     public void a_lost_quorum_fires_an_alert_but_a_dead_leader_does_not(string version)
     {
         using var cluster = new LiveCluster(version);
-        var bundle = cluster.Build([Inventory(version)]);
+        var bundle = cluster.Build([new SourceText("alerts.yml", Lab.Inventory("lost-quorum", version))]);
         cluster.Boot(bundle);
         var arguments =
             $"--config.file={bundle}/prometheus/prometheus.yml --storage.tsdb.path={cluster["monitor"]} "
@@ -67,15 +67,4 @@ public class LiveAlertTests
                 );
         }
     }
-
-    private static SourceText Inventory(string version) =>
-        new(
-            "alerts.yml",
-            $$"""
-            consul: { version: {{version}} }
-            agent: { client_addr: 0.0.0.0, telemetry: { prometheus_retention_time: 5m } }
-            prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
-            datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
-            """
-        );
 }

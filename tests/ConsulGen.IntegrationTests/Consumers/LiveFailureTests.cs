@@ -40,6 +40,18 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
 
         """;
 
+    /// <summary>The inventories that the tests start from, with the word VERSION for Consul's release.</summary>
+    internal static readonly Dictionary<string, string> Variants = new(StringComparer.Ordinal)
+    {
+        ["plain"] = Inventory,
+        ["https"] = Inventory
+            .Replace("tls: {}", "tls: { https: true }", StringComparison.Ordinal)
+            .Replace("client_addr:", "addresses: { http: 0.0.0.0 }, client_addr:", StringComparison.Ordinal),
+        ["firewalld"] = Inventory.Replace("nftables", "firewalld", StringComparison.Ordinal),
+        ["supervisor"] = Inventory.Replace("VERSION", "VERSION, service_manager: supervisor", StringComparison.Ordinal),
+        ["without TLS"] = "name: failures\n" + Inventory.Replace("tls: {}", "tls: false", StringComparison.Ordinal),
+    };
+
     private static readonly string Users = TestScript.Read("failures/start-clients.sh");
 
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
@@ -65,14 +77,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void certificates_are_renewed_while_clients_write(string version) =>
-        Check(
-            version,
-            scenarios: 1,
-            TestScript.Read("failures/renewed-certificate.sh"),
-            inventory: Inventory
-                .Replace("tls: {}", "tls: { https: true }", StringComparison.Ordinal)
-                .Replace("client_addr:", "addresses: { http: 0.0.0.0 }, client_addr:", StringComparison.Ordinal)
-        );
+        Check(version, scenarios: 1, TestScript.Read("failures/renewed-certificate.sh"), variant: "https");
 
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "firewall-cmd")]
     [ConsulSince("1.7.3")]
@@ -88,7 +93,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             during 'firewalld restarts on all servers' for_servers systemctl restart firewalld
             count_lost
             """,
-            inventory: Inventory.Replace("nftables", "firewalld", StringComparison.Ordinal)
+            variant: "firewalld"
         );
 
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "/usr/bin/qemu-x86_64", Clock)]
@@ -108,18 +113,13 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             during 'something kills the leader' on $(leader w1) 'pkill -KILL -x consul'
             count_lost
             """,
-            inventory: Inventory.Replace("VERSION", "VERSION, service_manager: supervisor", StringComparison.Ordinal)
+            variant: "supervisor"
         );
 
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft")]
     [ConsulSince("1.7.3")]
     public void agents_get_certificates_although_a_server_fails(string version) =>
-        Check(
-            version,
-            scenarios: 2,
-            TestScript.Read("failures/turn-on-tls.sh"),
-            inventory: "name: failures\n" + Inventory.Replace("tls: {}\n", "", StringComparison.Ordinal)
-        );
+        Check(version, scenarios: 2, TestScript.Read("failures/turn-on-tls.sh"), variant: "without TLS");
 
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft")]
     [ConsulSince("1.15.0")]
@@ -184,19 +184,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
     {
         var output = Lab.Run(
             "waiting",
-            $$"""
-            consul: { version: {{version}} }
-            agent: { data_dir: /opt/consul, client_addr: 0.0.0.0 }
-            datacenters:
-              dc1:
-                servers:
-                  agent: { limits: { http_max_conns_per_client: 20 } }
-                  hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } }
-                load_balancers:
-                  software: haproxy
-                  listeners: { servers: [http] }
-                  hosts: { lb1: { address: 10.0.2.1 } }
-            """,
+            Lab.Inventory("waiting-haproxy", version),
             TestScript.Read("failures/blocking-queries.sh")
         );
 
@@ -212,16 +200,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
     {
         var output = Lab.Run(
             "waiting",
-            $$"""
-            consul: { version: {{version}} }
-            agent: { data_dir: /opt/consul, client_addr: 0.0.0.0 }
-            datacenters:
-              dc1:
-                servers: { hosts: { s1: { address: 10.0.0.1 } } }
-                load_balancers:
-                  listeners: { servers: [http] }
-                  hosts: { lb1: { address: 10.0.2.1 } }
-            """,
+            Lab.Inventory("waiting-nginx", version),
             """
             { prepare && apply; } &>~/log || { tail -n 40 ~/log; exit 1; }
             url=http://10.0.2.1:8500/v1/kv/watched
@@ -243,12 +222,12 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
         string script,
         double longest = LongestPause,
         string prepare = "",
-        string inventory = Inventory
+        string variant = "plain"
     )
     {
         var output = Lab.Run(
             "failures",
-            inventory.Replace("VERSION", version, StringComparison.Ordinal),
+            Variants[variant].Replace("VERSION", version, StringComparison.Ordinal),
             prepare + Users + script
         );
         log.WriteLine(output);

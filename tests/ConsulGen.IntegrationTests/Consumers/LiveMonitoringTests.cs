@@ -10,15 +10,7 @@ public sealed class LiveMonitoringTests
     {
         var output = Lab.Run(
             "watched",
-            $$"""
-            consul: { version: {{version}} }
-            agent: { data_dir: /opt/consul, client_addr: 0.0.0.0, performance: { raft_multiplier: 1 } }
-            backup: { every: 1h }
-            datacenters:
-              dc1:
-                servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
-            prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
-            """,
+            Lab.Inventory("watched", version),
             TestScript.Read("monitoring/failed-server.sh")
         );
 
@@ -33,16 +25,7 @@ public sealed class LiveMonitoringTests
     {
         var output = Lab.Run(
             "tls",
-            $$"""
-            name: tls
-            consul: { version: {{version}} }
-            agent: { data_dir: /opt/consul, client_addr: "127.0.0.1 ${address}", performance: { raft_multiplier: 1 } }
-            datacenters:
-              dc1:
-                servers: { hosts: { s1: { address: 10.0.0.1 } } }
-                clients: { hosts: { c1: { address: 10.0.1.1 } } }
-            prometheus: { scrape_agents: true, alerts: true, alertmanagers: [] }
-            """,
+            Lab.Inventory("watched-tls", version),
             TestScript.Read("monitoring/turn-on-tls.sh")
         );
 

@@ -102,7 +102,7 @@ never_says web2
 
 title 'the gate stops a change that would split the cluster'
 start_branch ana
-change_inventory '/^gossip:/d'
+change_inventory 's/^gossip:.*/gossip: false/'
 succeeds consulgen prepare staging.yml
 fails Blocked gate
 git reset -q --hard

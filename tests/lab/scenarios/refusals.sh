@@ -29,7 +29,7 @@ refuses 'has the secrets of staging, not of prod' playbook -e consulgen_secrets=
 cp -r "$HOME/secrets" "$HOME/expired" && sed -i 's/"expires": "20../"expires": "2001/' "$HOME/expired/index.json"
 refuses 'expired on 2001' playbook -e consulgen_secrets="$HOME/expired"
 
-edit '/^tls:/d' '/^gossip:/d'
+edit 's/^\(tls\|gossip\):.*/\1: false/'
 build
 refuses 'consulgen transition tls' playbook
 says 'consulgen transition gossip'

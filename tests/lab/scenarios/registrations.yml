@@ -3,6 +3,8 @@ name: prod
 consul: { version: 1.21.4 }
 agent: { client_addr: 0.0.0.0, disable_update_check: true }
 kv: { "config/shop,prod/data": "limit: 5", "config/My Shop/limit": 5 }
+gossip: false
+tls: false
 acl: false
 datacenters:
   dc1:

@@ -3,7 +3,7 @@
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 commands='start: [sv, start, /srv/runit/consul], stop: [sv, stop, /srv/runit/consul], log: [cat, /srv/consul.log]'
-edit '/^\(firewall\|backup\)/d' '/web2:/d' \
+edit '/^\(firewall\|backup\)/d' '/web2:/d' '/^config_entries/,+1d' \
     "s|^consul: { |&service_manager: { $commands, pid: [cat, /srv/runit/consul/supervise/pid] }, |"
 prepare
 hosts=(server1 server2 server3 web1)

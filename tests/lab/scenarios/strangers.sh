@@ -24,9 +24,7 @@ try_agent() { # DATACENTER SERVER [HCL]: starts an agent on this machine, and pr
     wait "$agent" 2>/dev/null || :
 }
 
-title 'first start'
-prepare
-succeeds apply # check_promise would take all clusters without secrets for one federation.
+change 'first start'
 number=0
 for datacenter in trusting acls-alone closed issuing plain-gossip walled allowing; do
     server=10.0.0.$((++number))

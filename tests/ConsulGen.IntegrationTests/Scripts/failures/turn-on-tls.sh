@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # LiveFailureTests runs this script.
-sed 's/^acl:/tls: {}\nacl:/' "$INVENTORY" >~/next
+sed 's/^tls: false/tls: {}/' "$INVENTORY" >~/next
 consulgen transition tls "$INVENTORY" ~/next -o ~/phases
 cp ~/phases/1-*.yml "$INVENTORY"
 consulgen secrets "$INVENTORY" -o ~/secrets # creates the CA

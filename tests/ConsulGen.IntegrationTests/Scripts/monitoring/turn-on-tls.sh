@@ -10,8 +10,7 @@ on prometheus 'systemd-run -q -u metrics \
 change_to() { # INVENTORY
     cp "$1" "$INVENTORY"
     deploy
-    # As the bundle's README says.
-    sed -n '/^## Prometheus/,/^```$/ { / --show /,+1p }' README.md |
+    sed -n '/ --show /,+1p' prometheus/README.md |
         sed "s|secrets [^ ]* --show|secrets $INVENTORY -o ~/secrets --show|" | bash -e
     send
     on prometheus 'systemctl kill -s HUP metrics'
