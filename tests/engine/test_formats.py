@@ -47,7 +47,7 @@ class Formats(unittest.TestCase):
 class ReleasedSamples(unittest.TestCase):
     """ReleasedFormatTests checks that today's bundles have the identities of the newest release."""
 
-    RELEASES = ("4ce27bdb", "70cd0a948", "e27e121b3")
+    RELEASES = ("4ce27bdb", "70cd0a948", "e27e121b3", "518d9afb7")
     OLD_SERVER = "server server1 10.0.0.1 8301 10.0.0.1:8300"
     SERVER = "server server1 8301 8300 10.0.0.1"
 
@@ -98,4 +98,4 @@ class ReleasedSamples(unittest.TestCase):
 
     def test_each_record_names_the_unit_that_runs_haproxy(self) -> None:
         units = [self.ask_install_sh(name, "lb1", "load_balancer", "echo $old_service") for name in self.RELEASES]
-        self.assertEqual(units, ["haproxy\n", "haproxy\n", "consul-haproxy\n"])
+        self.assertEqual(units, ["haproxy\n", "haproxy\n", "consul-haproxy\n", "consul-haproxy\n"])

@@ -13,7 +13,7 @@ public sealed class ReleasedFormatTests
     [Fact]
     public void manifests_open_whole()
     {
-        foreach (var sample in Read("manifest.json", count: 3))
+        foreach (var sample in Read("manifest.json", count: 4))
         {
             var manifest = Manifest.Parse(sample)!;
             var files = JsonNode.Parse(sample)!["files"]!.AsArray().GetValues<string>();
@@ -28,7 +28,7 @@ public sealed class ReleasedFormatTests
     [Fact]
     public void indexes_open_whole()
     {
-        foreach (var sample in Read("index.json", count: 4))
+        foreach (var sample in Read("index.json", count: 5))
         {
             var written = JsonNode.Parse(SecretIndex.TryParse(sample)!.Write())!.AsObject();
             // The first format has no number.
@@ -41,20 +41,22 @@ public sealed class ReleasedFormatTests
     [Fact]
     public void recorded_inventories_open_whole()
     {
-        foreach (var sample in Read("source.json", count: 3))
+        foreach (var sample in Read("source.json", count: 4))
         {
             var deployed = Current.CompileDeployed(sample)!;
             Assert.False(deployed.HasErrors);
             Assert.Equal(6, deployed.Topology.Hosts.Count());
+            // Version 0.2.0 also recorded a line that only confirms a default. The engine's convert_source drops it.
+            var converted = sample.Replace(",\n    \"tls: false\"", "", StringComparison.Ordinal);
             if (ReadFormat(sample) == InventorySource.OwnFormat)
-                Assert.Equal(sample, deployed.Source.Text);
+                Assert.Equal(converted, deployed.Source.Text);
         }
     }
 
     [Fact]
     public void saved_audits_open_whole()
     {
-        foreach (var sample in Read("audit.json", count: 3))
+        foreach (var sample in Read("audit.json", count: 4))
         {
             var written = ObservedJson.Write(ObservedJson.Parse(Encoding.UTF8.GetBytes(sample))!);
             Assert.Empty(ListValues(JsonNode.Parse(sample), "").Except(ListValues(JsonNode.Parse(written), "")));
@@ -65,7 +67,7 @@ public sealed class ReleasedFormatTests
     [Fact]
     public void identities_have_the_form_of_the_newest_records()
     {
-        var directory = Repository.PathOf("tests/formats/e27e121b3");
+        var directory = Repository.PathOf("tests/formats/518d9afb7");
         var hosts = Current.CompileDeployed(File.ReadAllText($"{directory}/source.json"))!.Topology.Hosts;
         Assert.All(
             ["server1", "web1", "lb1"],
@@ -85,7 +87,7 @@ public sealed class ReleasedFormatTests
         scratch.Write(inventory, File.ReadAllText(Repository.PathOf($"tests/formats/{inventory}")));
         string[] lint = ["lint", scratch[inventory], "--baseline", scratch["baseline.json"]];
         var newest = File.ReadAllText(Repository.PathOf("tests/formats/baseline-3.json"));
-        foreach (var sample in Read("baseline.json", count: 3).Append(newest))
+        foreach (var sample in Read("baseline.json", count: 4).Append(newest))
         {
             scratch.Write("baseline.json", sample);
             var reported = Tool.Run(lint).Out;
