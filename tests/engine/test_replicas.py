@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from unittest import mock
+
 from consulgen_deploy.consul.replicas import Gap, find_gaps
 
 from simulator import commits
 from simulator.model import Data
+from simulator.store_api import StoreCall
 from test_stories import Case
 
 
@@ -43,6 +46,13 @@ class Replicas(Case):
         for name in ("server2", "server3"):
             self.find_data(name).skipped, self.find_data(name).skips = {self.entry}, [{self.entry}] * 9
         self.fails(self.story.deploy(), "has missed its deletion")
+
+    def test_no_server_is_asked_for_a_kind_that_it_would_log_as_an_error(self) -> None:
+        with mock.patch.object(StoreCall, "authorize", autospec=True, side_effect=StoreCall.authorize) as authorize:
+            self.succeeds(self.story.deploy(command="status"))
+        paths = {"/".join(call.args[0].parts) for call in authorize.call_args_list}
+        self.assertIn("config/service-defaults", paths)
+        self.assertNotIn("config/control-plane-request-limit", paths)
 
     def test_an_older_version_is_a_gap_and_an_unknown_kind_is_none(self) -> None:
         replicas = {"new": {"mesh": {"mesh": 9}, "later-kind": {"a": 1}}, "old": {"mesh": {"mesh": 4}}}

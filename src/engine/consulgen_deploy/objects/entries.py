@@ -126,7 +126,9 @@ class ConfigEntries(ObjectKind):
 
 
 def knows_kind(version: str, kind: str) -> bool:
-    """Whether a Consul such as 2.1.1 or 1.21.4+ent has this kind of config entry."""
+    """Whether a Consul such as 2.1.1 or 1.21.4+ent has this kind of config entry. An unknown version may have it."""
+    if not version:
+        return True
     since = ENTRY_KINDS[kind]
     return parse_version(version) >= parse_version(since) and (version.endswith("+ent") or not since.endswith("+ent"))
 

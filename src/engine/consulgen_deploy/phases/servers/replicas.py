@@ -17,7 +17,7 @@ from ...model.bundle import Bundle
 from ...model.contract import Host, name_hosts
 from ...model.errors import ApiError, DeployError, Problem, TimedOut, list_names
 from ...model.options import Options
-from ...objects.entries import REPLICATED_KINDS
+from ...objects.entries import REPLICATED_KINDS, knows_kind
 from ...policy.differences import describe_missing_data
 from ...policy.facts import Facts
 from ...policy.host_actions import is_leader
@@ -87,7 +87,13 @@ def read_replicas(connections: Connections, servers: Sequence[Host], are_require
 
     If a server that isn't required has stopped since the run's start, the checks of the quorum notice that.
     """
-    outcomes = connections.for_each(list(servers), lambda server: read_replica(connections.api_of(server), ENTRY_KINDS))
+
+    def read(server: Host) -> Replica:
+        # A server logs an error for each kind that it doesn't know.
+        kinds = [kind for kind in ENTRY_KINDS if knows_kind(server.version, kind)]
+        return read_replica(connections.api_of(server), kinds)
+
+    outcomes = connections.for_each(list(servers), read)
     for outcome in outcomes.values():
         if isinstance(outcome, DeployError) and are_required:
             raise ApiError(str(outcome))
