@@ -249,6 +249,24 @@ class Deployments(Case):
         del self.story.world.datacenters["dc1"].log.store.tokens[accessor]
         self.assertNotIn("pending", self.story.deploy().text)
 
+    def deploy_where_only_the_hosts_show_a_run(self, is_standalone: bool) -> Outcomes:
+        for machine in self.story.world.machines.values():
+            machine.state = {}
+            for unit in machine.units.values():
+                unit.is_standalone = is_standalone
+        store = self.story.world.datacenters["dc1"].log.store
+        store.kv.clear()
+        store.objects.clear()
+        return self.story.deploy(accept={"unknown-inventory"}, adopt_all=True)
+
+    def test_hosts_that_a_run_has_installed_show_that_its_record_was_lost(self) -> None:
+        self.succeeds(self.deploy_where_only_the_hosts_show_a_run(is_standalone=False), "earlier runs in dc1 was lost")
+
+    def test_hosts_that_another_tool_has_installed_show_no_lost_record(self) -> None:
+        outcomes = self.deploy_where_only_the_hosts_show_a_run(is_standalone=True)
+        self.succeeds(outcomes)
+        self.assertNotIn("was lost", outcomes.text)
+
     def test_the_state_of_a_newer_engine_is_not_taken_for_a_lost_one(self) -> None:
         for machine in self.story.world.machines.values():
             if machine.state:

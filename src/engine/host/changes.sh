@@ -5,8 +5,8 @@
 #   obstacle (why the host must wait), option (the command line), process (PID:START_TIME of the running service),
 #   root (the path prefix of an image), stale_units (the units to restart), changed_files, changes_owner, config_dir,
 #   data_dir, export_conf, failed_unit, has_saved_tokens, has_service_manager, holds_restart_lock, interruption,
-#   kind_of, old_data_dir, old_service, old_service_manager, removed_files, running_version, service, service_manager,
-#   source_of, state_dir, undo_archive, unit, version, work_dir
+#   kind_of, old_data_dir, old_record_file, old_service, old_service_manager, removed_files, running_version, service,
+#   service_manager, source_of, state_dir, undo_archive, unit, version, work_dir
 # Globals set: upgraded_from
 
 # What Consul keeps in its data_dir. The directory can contain other things too.
@@ -33,6 +33,7 @@ apply_changes() {
     if [[ $action ]]; then
         require_lock_after_writes "$interruption"
         disable_rollback_if_upgrading
+        if [[ $action == restart ]]; then deregister_removed_services; fi
         activate_new_files "$action" "$started_at"
         start_stopped_dependents
     fi
@@ -226,6 +227,16 @@ disable_rollback_if_upgrading() {
     fi
 }
 
+# Before Consul 1.9.5, an agent deregisters a service only with that service's token, which it forgets at a restart. A
+# removed service would then stay in the catalog for good (hashicorp/consul#9683). So the old process reloads first.
+deregister_removed_services() {
+    local files="${changed_files[*]} ${removed_files[*]}"
+    [[ $process && ${conf[agent_token]-} && $files == *"$config_dir"/@(secrets.json|service-)* ]] || return 0
+    if is_older_version "$version" 1.9.5 && ! is_service_moving && control_service reload &>/dev/null; then
+        sleep 3 # The agent tells the servers in the background.
+    fi
+}
+
 # Starts, reloads or restarts the service. If that fails, the cause comes from its log since started_at.
 activate_new_files() {
     local action=$1 started_at=$2 operation=restart cause
@@ -240,8 +251,19 @@ activate_new_files() {
     sync_agent_data "$data_dir"
 }
 
+# UNIT.standalone exists while the engine has never changed this host. The record alone would tell the engine that it
+# has run before, and has lost its state.
+note_standalone_use() {
+    if [[ ${option[porcelain]-} && ! ${conf[is_export]-} ]]; then
+        rm -f "$state_dir/$unit.standalone"
+    elif [[ ! ${installed[node]-} || -e ${old_record_file%.state}.standalone ]]; then
+        : >"$state_dir/$unit.standalone"
+    fi
+}
+
 # Records the successful change. With --keep-rollback, the undo archive stays for the subcommand rollback.
 commit_change() {
+    note_standalone_use
     if [[ $upgraded_from && ${option[keep-rollback]-} ]]; then
         write_record "upgraded_from=$upgraded_from"
     else

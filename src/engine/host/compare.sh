@@ -35,6 +35,7 @@ read_and_report_current_service() {
     read_copied_files
     if [[ ${installed[node]-} ]]; then
         report installed "${installed[datacenter]}/${installed[node]}"
+        if [[ -e ${old_record_file%.state}.standalone ]]; then report standalone yes; fi
     elif [[ $data_dir && -e $root$data_dir/serf ]] && ! is_data_of_failed_installation; then
         # There is no record, but an agent has left its gossip data here.
         is_takeover=1

@@ -213,5 +213,5 @@ print_recorded_paths() {
 
 # Deletes the old record, and the other files that the state directory has for the same unit.
 delete_old_unit_state() {
-    rm -rf "${old_record_file%.state}".{state,firewall,backup,rollback,failed,copied,started}
+    rm -rf "${old_record_file%.state}".{state,firewall,backup,rollback,failed,copied,started,standalone}
 }

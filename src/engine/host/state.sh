@@ -64,7 +64,7 @@ end_run() {
     rm -rf "$work_dir"
     if [[ -d $state_dir/originals ]]; then find "$state_dir/originals" -type d -empty -delete; fi
     if [[ ! -e $record_file ]]; then # Nothing is installed, so leave nothing behind.
-        rm -f "$state_dir/$unit.firewall"
+        rm -f "$state_dir/$unit".{firewall,standalone}
         rmdir "$state_dir" 2>/dev/null
     fi
     exit "$exit_code"

@@ -58,7 +58,7 @@ public sealed class InstallExportTests : SecretsFixture
         Assert.Contains("copy yes", report);
         Assert.DoesNotContain("takeover yes", report);
         var state = Directory.GetFileSystemEntries(Scratch["image/var/lib/consulgen"]);
-        Assert.Equal("consul.state", Path.GetFileName(Assert.Single(state)));
+        Assert.Equal(["consul.standalone", "consul.state"], state.Select(Path.GetFileName).Order());
         Assert.Equal("", Run.Program("grep", ["-r", "@token@", Scratch["image"]]).Out);
     }
 

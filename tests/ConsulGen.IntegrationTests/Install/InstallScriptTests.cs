@@ -442,8 +442,8 @@ public sealed class InstallScriptTests : IDisposable
             Assert.True(next.ExitCode == 0, next.Error);
             Assert.Equal("web1: nothing to do\n", _host.Install().Out);
             Assert.Equal(
-                [_host.Root + "/var/lib/consulgen/consul.state"],
-                Directory.GetFiles(_host.Root + "/var/lib/consulgen")
+                ["consul.standalone", "consul.state"],
+                Directory.GetFiles(_host.Root + "/var/lib/consulgen").Select(Path.GetFileName).Order()
             );
             Assert.Equal(
                 [_host.Root + Secrets],

@@ -222,6 +222,8 @@ class SimulatedMachine(Machine):
     def _describe_unit(self, request: Request, unit: Unit, changed: list[str], is_alone: bool) -> None:
         installed, wanted, lines = unit.installed, request.wanted, request.lines
         lines += ["installed yes", *self._list_registrations(unit)]
+        if unit.is_standalone:
+            lines.append("standalone yes")
         if installed.get("data_dir") in self.data:
             lines.append("has_data yes")
         elif unit.had_data:
@@ -278,6 +280,7 @@ class SimulatedMachine(Machine):
             unit.rollback = unit.installed if "keep-rollback" in request.options else None
         if action:
             self._install(unit, wanted, action, request)
+            unit.is_standalone = False
         if "backup" in request.options and wanted.get("backup"):
             if unit.agent and not unit.has_backup:
                 self.save_backup(unit.agent)

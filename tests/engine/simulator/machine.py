@@ -35,6 +35,7 @@ class Unit:
     agent: Agent | None = None
     has_backup: bool = False
     had_data: bool = False
+    is_standalone: bool = False
 
 
 @dataclass

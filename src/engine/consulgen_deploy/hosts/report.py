@@ -45,6 +45,7 @@ class Report:
     needed_binary: str  # the path to which the run must copy Consul. Empty if the right version is there.
     running_version: str  # Empty if Consul doesn't run.
     is_installed: bool  # ConsulGen has installed this host.
+    is_standalone: bool  # Only other tools have run install.sh here, such as the playbook of an export.
     is_takeover: bool  # An agent has data here, but ConsulGen didn't install it.
     is_copy: bool  # Another tool has installed all files and secrets of the bundle, and the agent runs with no others.
     occupant: str  # the record ID of another agent that is installed under the same unit
@@ -146,6 +147,7 @@ def parse_report(output: str) -> Report:
         needed_binary=get_last("needs_program"),
         running_version=get_last("running"),
         is_installed="installed" in values,
+        is_standalone="standalone" in values,
         is_takeover="takeover" in values,
         is_copy="copy" in values,
         occupant=get_last("occupant"),

@@ -110,12 +110,12 @@ def is_inventory_unknown(facts: Facts, datacenter: str) -> bool:
 
 
 def shows_earlier_run(facts: Facts, datacenter: str) -> bool:
-    """Whether a run can have deployed the datacenter. Hosts that only got a copy of their files don't show that."""
+    """Whether a run can have deployed the datacenter. Hosts that other tools have installed don't show that."""
     status = facts.observed.datacenters.get(datacenter)
     changes = status.list_changes("policy", "role") if status else []
     has_objects = any(change.verb is not Verb.CREATE and not change.is_foreign for change in changes)
-    hosts = [host for host in facts.compared_hosts if host.datacenter == datacenter]
-    has_hosts = any(facts.observed.reports[host.key].is_installed for host in hosts)
+    reports = [facts.observed.reports[host.key] for host in facts.compared_hosts if host.datacenter == datacenter]
+    has_hosts = any(report.is_installed and not report.is_standalone for report in reports)
     return has_objects or has_hosts or datacenter in facts.observed.lost_states
 
 
