@@ -19,6 +19,31 @@ internal sealed class ServiceTokenMissing : LintRule
                 continue;
             CheckProxies(topology.Definitions.Where(d => d.Agent.Datacenter == datacenter.Name), report);
             CheckRegistrations(datacenter, report);
+            CheckUnmanagedServices(datacenter, report);
+        }
+    }
+
+    /// <summary>Reports services that <c>acl</c> gives a token, although another tool writes their file.</summary>
+    private static void CheckUnmanagedServices(Datacenter datacenter, Report report)
+    {
+        var services =
+            from agent in datacenter.Agents
+            from service in agent.Services
+            where !service.IsManaged && service.Definition["token"] is SecretValue
+            group (Agent: agent, Service: service) by service.Unmanaged!.Span;
+        foreach (var instances in services)
+        {
+            var (agent, service) = instances.First();
+            var hosts = HostList.Summarize([.. instances.Select(instance => instance.Agent).Distinct()]);
+            var result = agent.Version.Has(Feature.FileServiceToken)
+                ? $"The proxy of {service.Id} on {hosts} gets no configuration"
+                : $"Before Consul 1.15, servers reject the registration of {service.Id} on {hosts}";
+            report(
+                instances.Key,
+                $"{result}, unless the service's file has a token. With `managed: false`, ConsulGen can't add one.",
+                "Remove `managed: false`. Or let the other tool write a `token` with `service:write` into the file, "
+                    + "and ignore this finding."
+            );
         }
     }
 

@@ -85,7 +85,7 @@ internal sealed class DeclaredService
                 "value-not-allowed",
                 instance.Definition.Leaves().OfType<SecretValue>().First().Span,
                 "This secret reaches no file, because the service has `managed: false`.",
-                "Remove it. The agent registers the service with its own token."
+                "Remove it. If the service needs the secret, let the other tool write it into the service's file."
             );
         return instance;
     }
