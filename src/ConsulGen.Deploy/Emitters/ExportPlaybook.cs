@@ -13,6 +13,9 @@ public static class ExportPlaybook
     public static IEnumerable<BundleFile> ListFiles(List<Host> hosts, HostExport export) =>
         [
             new(FileName, Resources.Text(FileName, typeof(ExportPlaybook).Assembly)),
-            new("inventory.yml", FallbackInventory.Write(hosts, export)),
+            new("inventory.yml", FallbackInventory.Write([.. hosts.OrderBy(IsSecondary)], export)),
         ];
+
+    /// <summary>The playbook keeps the order of the list, and a primary datacenter must upgrade first.</summary>
+    private static bool IsSecondary(Host host) => host is Agent { IsServer: true, Acl.IsInPrimary: false };
 }
