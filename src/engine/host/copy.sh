@@ -40,6 +40,10 @@ list_files_copied_without_setup() {
         candidates+=("$root"/usr/share/nginx/modules/zz-consul-stream.conf)
     elif [[ $config_dir && -e $root$modes ]]; then
         if grep -qF " $config_dir/consul.json " "$root$modes"; then echo "$config_dir/consul.json"; fi
+        for path in "$host_dir/rootfs$config_dir"/service-*.hcl; do # JSON has no header. These files were renamed.
+            path=$config_dir/${path##*/}
+            if grep -qF " $config_dir/service-*.json " "$root$modes"; then echo "${path%.hcl}.json"; fi
+        done
         candidates=("$root$config_dir"/{consul,service-*}.hcl "$root${unit_file%/*}/$unit-directories.service")
     fi
     for path in "$root$modes" "$root/etc/sysusers.d/${modes##*/}" "${candidates[@]}"; do

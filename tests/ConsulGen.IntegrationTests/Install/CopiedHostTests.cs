@@ -62,6 +62,37 @@ public sealed class CopiedHostTests : IDisposable
         Assert.Equal(old.Select(path => "remove " + path), ListLines(ran, "remove", "takeover"));
     }
 
+    [ConditionalFact(Needs.LinuxHost)]
+    public void a_copy_without_setup_loses_the_json_file_of_a_service_that_is_now_in_hcl()
+    {
+        const string Modes = "/etc/tmpfiles.d/consulgen-consul.conf";
+        _host.Write(Modes, Header + "z /etc/consul.d/service-*.json 0640 - consul\n");
+        _host.Write("/etc/consul.d/service-web.json", "{}\n");
+        _host.Write("/etc/consul.d/service-of-others.json", "{}\n");
+
+        var ran = _host.Install("--porcelain");
+
+        Assert.Equal(["remove /etc/consul.d/service-web.json", "remove " + Modes], ListLines(ran, "remove"));
+    }
+
+    [ConditionalFact(Needs.LinuxHost)]
+    public void a_host_is_standalone_until_the_engine_changes_it()
+    {
+        NoteCopiedFiles();
+
+        Assert.True(IsStandaloneAfter(port: 81));
+        Assert.True(IsStandaloneAfter(port: 82));
+        Assert.False(IsStandaloneAfter(port: 83, "--porcelain"));
+        Assert.False(IsStandaloneAfter(port: 84));
+
+        bool IsStandaloneAfter(int port, params string[] options)
+        {
+            _host.Build(ImageHost.Inventory.Replace("port: 80", $"port: {port}", StringComparison.Ordinal));
+            Assert.Equal(0, _host.Install(options).ExitCode);
+            return ListLines(_host.Call("check", "--porcelain"), "standalone").Any();
+        }
+    }
+
     private static IEnumerable<string> ListLines(ProgramResult ran, params string[] keys)
     {
         Assert.True(ran.ExitCode == 0, ran.Error);

@@ -65,6 +65,16 @@ public sealed class CopiedRootfsTests
     }
 
     [Fact]
+    public void no_local_account_hides_one_of_a_directory_service()
+    {
+        var files = Build("consul: { user: svc, group: ops }");
+
+        Assert.Contains("\ngetent group ops >/dev/null || groupadd ", files[Setup], StringComparison.Ordinal);
+        Assert.Contains("\ngetent passwd svc >/dev/null || useradd ", files[Setup], StringComparison.Ordinal);
+        Assert.DoesNotContain(files.Keys, path => Regex.IsMatch(path, "sysusers|tmpfiles"));
+    }
+
+    [Fact]
     public void an_agent_that_runs_as_root_gets_no_user() =>
         Assert.DoesNotContain("useradd", Build("consul: { user: root }")[Setup], StringComparison.Ordinal);
 
@@ -91,6 +101,17 @@ public sealed class CopiedRootfsTests
             [Directory + "consul-watches.json", Directory + "consul.hcl"],
             paths.Where(path => path.StartsWith(Directory, StringComparison.Ordinal))
         );
+    }
+
+    [Theory]
+    [InlineData("envoy_stats_tags: [a=b]")]
+    [InlineData("envoy_stats_tags: [a=b, c=d]")]
+    public void a_list_in_the_config_of_a_proxy_renames_no_file(string config)
+    {
+        var proxy = $"connect: {{ sidecar_service: {{ proxy: {{ config: {{ {config} }} }} }} }}";
+        var files = Build($"agent: {{ ports: {{ grpc: 8502 }} }}, services: {{ a: {{ port: 1, {proxy} }} }}");
+
+        Assert.Contains(Host + "rootfs/etc/consul.d/service-a.hcl", files.Keys);
     }
 
     [Theory]

@@ -42,7 +42,8 @@ internal static class AgentConfigFile
 
 /// <summary>
 /// Finds values that HCL 1 can't express. In maps with free keys, such as <c>proxy.config</c>, Consul reads a list with
-/// one item as that item (seen in 1.8.4 and 1.10.11). These files are written as JSON, which Consul reads too.
+/// one item as that item. In JSON, it does that only for the map's own values, and not further down (lib/decode; tried
+/// with 1.22.7 and 2.1.1). Files with such a deeper list are written as JSON.
 /// </summary>
 internal static class HclLimits
 {
@@ -54,10 +55,15 @@ internal static class HclLimits
     public static bool Exceeds(Entry entry, string prefix) =>
         HasListOfOne(entry.Value)
         && AgentKeys.Instance.Find(prefix, entry.Key) is { } key
-        && (HasFreeKeys(key) || Maps(entry.Value).Any(inner => Exceeds(inner, key.ChildPrefix ?? "")));
+        && key switch
+        {
+            { Type: "map<string,any>" } => Maps(entry.Value).Any(HasDeeperListOfOne),
+            { ChildPrefix: not null, Children.IsEmpty: true } => true,
+            _ => Maps(entry.Value).Any(inner => Exceeds(inner, key.ChildPrefix ?? "")),
+        };
 
-    private static bool HasFreeKeys(AgentKey key) =>
-        key.Type == "map<string,any>" || (key.ChildPrefix is not null && key.Children.IsEmpty);
+    private static bool HasDeeperListOfOne(MapValue map) =>
+        map.Entries.SelectMany(entry => Maps(entry.Value)).Any(HasListOfOne);
 
     private static IEnumerable<MapValue> Maps(Value value) =>
         value switch
