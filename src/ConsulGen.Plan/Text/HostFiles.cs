@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -12,8 +13,7 @@ public sealed record HostFiles(Host Host, List<string> Changed, List<string> Rem
     public static IEnumerable<HostFiles> List(ChangePlan plan) =>
         from change in plan.Change?.Hosts ?? []
         where change.Host.IsDeployed && !change.Files.IsDefaultOrEmpty
-        let paths = change.Files.ToLookup(file => file.IsRemoved, file => file.FindPathOn(change.Host))
-        let files = new HostFiles(change.Host, [.. paths[false].OfType<string>()], [.. paths[true].OfType<string>()])
+        let files = Compare(change, plan.Change!)
         where files.Changed.Count + files.Removed.Count > 0
         select files;
 
@@ -26,5 +26,25 @@ public sealed record HostFiles(Host Host, List<string> Changed, List<string> Rem
             yield return $"{path.Key.Truncate(200)} on {PlanText.Describe(path, plan.Change!)}";
         if (paths.Count > MaxLines)
             yield return $"and {paths.Count - MaxLines} more, which `plan --format json` lists";
+    }
+
+    private static HostFiles Compare(HostChange change, TopologyChange whole)
+    {
+        var (old, next) = (change.Old ?? change.Host, change.Host);
+        var paths = change.Files.ToLookup(file => file.IsRemoved, file => file.FindPathOn(file.IsRemoved ? old : next));
+        var oldSecrets = old.IsDeployed ? ListSecrets(old, whole.OldOf(old.Datacenter)) : [];
+        var changed = paths[false].Concat(ListSecrets(next, whole.New).Except(oldSecrets).Select(file => file.Path));
+        // A team can take over a secret's file, such as a certificate, and the agent still reads it.
+        var removed = oldSecrets
+            .Select(file => file.Path)
+            .Concat(paths[true])
+            .Except(CopiedFile.ListReadSecrets(next, whole.New).Concat(paths[false]));
+        return new(next, Sort(changed), Sort(removed));
+
+        static List<CopiedFile> ListSecrets(Host host, Topology topology) =>
+            [.. CopiedFile.ListSecrets(host, topology).Where(file => !file.IsOptional)];
+
+        static List<string> Sort(IEnumerable<string?> paths) =>
+            [.. paths.OfType<string>().Distinct().Order(StringComparer.Ordinal)];
     }
 }

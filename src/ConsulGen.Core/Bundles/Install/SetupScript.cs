@@ -14,11 +14,6 @@ internal sealed partial class SetupScript(Host host, Topology topology, List<Hos
 
     private readonly Agent? _agent = host as Agent;
 
-    /// <summary>A copied file.</summary>
-    /// <param name="IsOptional">Whether only some exports have the file.</param>
-    public sealed record CopiedFile(string Path, string Mode, string Owner, string Group, bool IsOptional = false)
-        : ITemplateModel;
-
     /// <summary>A directory of the agent.</summary>
     /// <param name="Condition">Commands for sh that succeed if the script may give it this owner.</param>
     public sealed record Directory(string Path, string Mode, string Owner, string? Condition) : ITemplateModel;
@@ -38,6 +33,10 @@ internal sealed partial class SetupScript(Host host, Topology topology, List<Hos
 
     /// <summary>The file that an agent writes at its first start.</summary>
     public string? NodeIdFile => DataDirectory is { } path ? path + "/node-id" : null;
+
+    /// <summary>A file of the load balancer's proxy that only ConsulGen writes. Null for an agent.</summary>
+    public string? ProxyFile =>
+        placed.Find(file => file is { Kind: FileKind.Proxy or FileKind.Site, Effect: FileEffect.Reload })?.Path;
 
     /// <summary>The directories that the agent writes to. Parents come first.</summary>
     public List<Directory> Directories => field ??= _agent is null ? [] : ListWrittenDirectories(_agent);
@@ -59,7 +58,7 @@ internal sealed partial class SetupScript(Host host, Topology topology, List<Hos
     public IEnumerable<CopiedFile> Files =>
         placed
             .Select(file => new CopiedFile(file.Path, file.Mode, file.Owner, file.Group))
-            .Concat(ListSecretFiles().Where(file => !file.Path.Any(char.IsControl)))
+            .Concat(CopiedFile.ListSecrets(host, topology).Where(file => !file.Path.Any(char.IsControl)))
             .DistinctBy(file => file.Path)
             .OrderBy(file => file.Path, StringComparer.Ordinal);
 
@@ -136,29 +135,6 @@ internal sealed partial class SetupScript(Host host, Topology topology, List<Hos
             _ => null,
         };
         return placed.Select(file => file.ExtraUnit).Append(main).OfType<ExtraUnit>().Distinct();
-    }
-
-    /// <summary>The files that <c>export</c> adds. Those that a team provides keep their owners.</summary>
-    private IEnumerable<CopiedFile> ListSecretFiles()
-    {
-        foreach (var copy in topology.RequiredSecrets.For(host).Where(copy => copy.Path is not null))
-        {
-            var (mode, group) = ("0600", "root");
-            if (copy.Reference == SecretReference.Ca && (_agent is null || copy.Path == SiteUpstream.GetCaPath(host)))
-                mode = "0644";
-            else if (_agent is not null)
-                (mode, group, _) = AgentPaths.AccessOfSecret(_agent, copy.Path!, isInConfig: copy.Name is not null);
-            yield return new(host.ResolveLinks(copy.Path!), mode, "root", group);
-        }
-
-        if (_agent is null)
-            yield break;
-        if (SecretSplit.HasSecretsFile(_agent))
-            yield return DescribeConfig(AgentPaths.SecretsFile(_agent));
-        if (topology.RequiredSecrets.TakesManagementToken(_agent))
-            yield return DescribeConfig(AgentPaths.ManagementTokenFile(_agent)) with { IsOptional = true };
-
-        CopiedFile DescribeConfig(string path) => new(host.ResolveLinks(path), "0640", "root", _agent.Install.Group);
     }
 
     /// <summary>A directory such as <c>consul</c>, <c>consul.d</c> or <c>consul-server1</c>, or one below it.</summary>

@@ -4,7 +4,7 @@
 set -eu
 record=/var/lib/consulgen/consul-lb
 is_new() { [ ! -e $record.started ] && [ ! -e $record.state ]; }
-if [ "${1-}" = is-new ]; then is_new; exit; fi
+if [ "${1-}" = is-new ]; then is_new && { [ -e $record.copied ] || [ ! -e /etc/nginx/modules-enabled/90-consul-stream.conf ]; }; exit; fi
 
 install -d -m 0700 /var/lib/consulgen # install.sh may replace and remove the files that "own" notes there.
 own() { chown -h "$2" "$3"; chmod "$1" "$3"; grep -qsxF "$3" $record.copied || ls -d "$3" >>$record.copied; }
