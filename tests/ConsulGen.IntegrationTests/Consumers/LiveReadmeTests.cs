@@ -45,7 +45,8 @@ public sealed class LiveReadmeTests
     [ConsulSince("1.7.3", "ha-lb")]
     [ConsulSince("1.7.3", "init")]
     [Trait("Category", "Deployment")]
-    public void a_copy_starts_a_cluster(string version, string name) => FollowReadme(version, name, "rsync");
+    public void a_copy_starts_a_cluster(string version, string name) =>
+        FollowReadme(name, ReadInventory(version, name), "TOOL=rsync");
 
     [ConditionalTheory(Needs.Lab, "rsync", "git", "dig", "script", "supervisord")]
     [ConsulSince("1.7.3", "one-host", "rsync")]
@@ -56,17 +57,30 @@ public sealed class LiveReadmeTests
     [ConsulSince("1.7.3", "init", "ansible")]
     [ConsulSince("1.7.3", "supervisor", "ansible")]
     public void a_copy_starts_other_clusters(string version, string name, string tool) =>
-        FollowReadme(version, name, tool);
+        FollowReadme(name, ReadInventory(version, name), $"TOOL={tool}");
 
     [ConditionalTheory(Needs.Lab, "rsync", "git", "dig", "script", "supervisord")]
     [ConsulSince("1.7.3", "ha-lb", "playbook")]
     [ConsulSince("1.7.3", "ha-lb", "apply")]
-    [ConsulSince("1.7.3", "supervisor", "playbook")]
-    [ConsulSince("1.7.3", "two-agents", "playbook")]
-    [ConsulSince("1.7.3", "external", "playbook")]
+    [ConsulSince("1.7.3", "init", "playbook")]
     [ConsulSince("1.7.3", "init", "apply")]
-    public void a_copied_cluster_gets_changes(string version, string name, string tool) =>
-        FollowReadme(version, name, $"rsync CHANGE_WITH={tool}");
+    [ConsulSince("1.7.3", "one-host", "playbook")]
+    [ConsulSince("1.7.3", "one-host", "apply")]
+    [ConsulSince("1.7.3", "supervisor", "playbook")]
+    [ConsulSince("1.7.3", "supervisor", "apply")]
+    [ConsulSince("1.7.3", "two-agents", "playbook")]
+    [ConsulSince("1.7.3", "two-agents", "apply")]
+    [ConsulSince("1.7.3", "external", "playbook")]
+    public void a_copied_cluster_gets_changes(string version, string name, string tool)
+    {
+        var inventory = ReadInventory(version, name);
+        FollowReadme(name, tool == "playbook" ? MakeExternal(name, inventory) : inventory, $"CHANGE_WITH={tool}");
+    }
+
+    [ConditionalTheory(Needs.Lab, "rsync")]
+    [ConsulSince("1.7.3")]
+    public void a_team_copies_changes_with_its_own_role(string version) =>
+        Lab.RunScenario("own-role", version, name: "own-role");
 
     [ConditionalTheory(Needs.Lab, "rsync")]
     [ConsulSince("1.7.3")]
@@ -78,18 +92,32 @@ public sealed class LiveReadmeTests
     [ConsulSince("1.7.3")]
     public void no_copy_locks_a_machine(string version) => Lab.RunScenario("copies", version, name: "external");
 
-    private static void FollowReadme(string version, string name, string tool)
+    private static void FollowReadme(string name, string inventory, string variable) =>
+        Lab.Run(name, inventory, $"{variable} bash {Shell.Word(Repository.PathOf("tests/lab/scenarios/readme.sh"))}");
+
+    private static string ReadInventory(string version, string name)
     {
-        var directory = Repository.PathOf("tests/lab/scenarios");
         var inventory = name switch
         {
             "init" => Initialize(),
-            "external" => File.ReadAllText($"{directory}/external.yml"),
+            "external" => File.ReadAllText(Repository.PathOf("tests/lab/scenarios/external.yml")),
             _ => Lab.Example(name, version),
         };
-        inventory = Regex.Replace(inventory, "version: [0-9.]+", "version: " + version);
-        Lab.Run(name, inventory, $"TOOL={tool} bash {Shell.Word($"{directory}/readme.sh")}");
+        return Regex.Replace(inventory, "version: [0-9.]+", "version: " + version);
     }
+
+    /// <summary>With ACLs, <c>apply</c> must write the tokens. This leaves the hosts to the playbook.</summary>
+    private static string MakeExternal(string name, string inventory) =>
+        name switch
+        {
+            "one-host" => inventory + "deploy: { hosts: external, api: 'http://172.26.42.229:8500', allow_http: true }",
+            "supervisor" => inventory + "deploy: { hosts: external, api: 'http://192.168.1.1:8500', allow_http: true }",
+            "init" => inventory
+                .Replace("tls: true", "tls: { https: true }", StringComparison.Ordinal)
+                .Replace("\nagent:", "\nagent:\n  addresses: { https: 0.0.0.0 }", StringComparison.Ordinal)
+                + "deploy: { hosts: external, api: 'https://10.0.0.1:8501' }",
+            _ => inventory,
+        };
 
     private static string Initialize()
     {

@@ -5,6 +5,8 @@ mv inventory.yml base.yml
 name=$(basename output/*)
 servers=$(grep -lx role=server "$described"/hosts/*/*/install.conf | wc -l)
 datacenter=$(read_setting "$first" datacenter)
+# Otherwise, the `apply` that writes the tokens would leave nothing for the playbook to do.
+[[ $CHANGE_WITH == apply || ! -d output/$name/cluster ]] || grep -q 'hosts: external' base.yml
 
 write_inventory() { # LINE...
     printf '%s\n' 'extends: base.yml' "name: $name" "$@" >inventory.yml
@@ -21,12 +23,23 @@ deploy_change() { # [OPTION OF the playbook...]
     succeeds run_playbook "$@"
 }
 
-has_service() { on_host "$first" "dig +short @127.0.0.1 -p 8600 $1.service.consul" | grep -q .; } # NAME
-lacks_service() { ! has_service "$1"; }
+list_services() { # Not through DNS, for which some examples have no token.
+    local url header
+    url=$(read_setting "$first" api)/v1/catalog/services
+    header="X-Consul-Token: $(cat "secrets/$name/management.token" 2>/dev/null || :)"
+    on_host "$first" "curl -fsS -H @- $url" <<<"$header"
+}
+has_service() { [[ $(list_services) == *"\"$1\""* ]]; } # NAME
+lacks_service() { has_service consul && ! has_service "$1"; }
 
 title 'a new service and another log level restart nothing'
 processes=$(list_agent_processes)
-write_inventory 'services: { added: { port: 81 } }' 'agent: { log_level: warn }'
+service='port: 81'
+# Some examples have only the management token, so their services must name it.
+if [[ $(read_setting "$first" agent_token) == management.token ]]; then
+    service+=", token: { secret: $(read_setting "$first" secret | grep -v gossip) }"
+fi
+write_inventory "services: { added: { $service } }" 'agent: { log_level: warn }'
 if [[ $CHANGE_WITH == playbook ]]; then
     succeeds consulgen export inventory.yml -o export
     succeeds run_playbook --check --diff

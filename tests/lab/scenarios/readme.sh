@@ -22,10 +22,9 @@ is_complete() { verify &>"$output" && [[ $(grep -cE ' alive +(server|client) ' "
 has_leader() { on_host "$1" "curl -fsm 5 $(read_setting "$1" api)/v1/status/leader" | grep -q :; } # DIRECTORY
 
 answers_dns() { # Without a token for DNS, the agent denies that it knows the name.
-    local status=NOERROR
-    if grep -q default_policy "$first/install.conf" && ! grep -qE 'tokens\.(dns|default)' "$first/install.conf"; then
-        status=NXDOMAIN
-    fi
+    local status=NOERROR security
+    security=$(read_setting "$first" security_setting)
+    if [[ $security == *'default_policy deny'* && $security != *tokens.@(dns|default)* ]]; then status=NXDOMAIN; fi
     on_host "$first" dig @127.0.0.1 -p 8600 consul.service.consul | grep "status: $status"
 }
 
@@ -87,6 +86,7 @@ done
 # The directory of the first server
 first=$(grep -lx role=server "$described"/hosts/*/*/install.conf | sed -n '1s,/install.conf,,p')
 unit=$(read_setting "$first" unit) config_dir=$(read_setting "$first" config_dir)
+data_dir=$(read_setting "$first" data_dir)
 
 title 'the steps of the README'
 grep -qs '^source=' "$described"/hosts/*/*/install.conf || [[ $(print_section Deploy) != *$'\nconsulgen '* ]]
@@ -117,8 +117,8 @@ if [[ ${CHANGE_WITH-} ]]; then
     # shellcheck source=readme-changes.sh
     . "${BASH_SOURCE[0]%/*}/readme-changes.sh"
 fi
-reboot_all
-[[ ! ${CHANGE_WITH-} ]] || exit 0
+# A reboot empties /tmp, and `apply` then reports the lost data.
+[[ $data_dir == /tmp/* ]] || reboot_all
 
 title 'status and apply accept the hosts'
 processes=$(list_agent_processes)
@@ -126,7 +126,7 @@ eventually consulgen status inventory.yml
 succeeds consulgen apply inventory.yml --yes
 never_says 'restarted|Pending'
 [[ $(list_agent_processes) == "$processes" ]]
-if ! grep -q 'hosts: external' inventory.yml; then
+if ! grep -qs 'hosts: external' ./*.yml; then
     succeeds consulgen apply inventory.yml --check
     on_host "$first" '! ls /var/lib/consulgen | grep -e originals -e before'
 fi
@@ -150,4 +150,20 @@ if [[ -e $first/secrets.json ]]; then
     on_host "$first" "mv $config_dir/secrets.json /root && { $restart; }" &>"$output"
     says "$config_dir/secrets.json"
     on_host "$first" "! pgrep -f '^[^ ]*consul agent -config-dir=$config_dir'"
+    on_host "$first" "mv /root/secrets.json $config_dir"
+fi
+
+if [[ $data_dir == /tmp/* ]]; then # There, Consul creates a missing directory itself.
+    reboot_all
+else
+    title 'an agent does not start on a missing disk, also after setup.sh and a reboot'
+    on_host "$first" "mv $data_dir /root/disk"
+    on_host "$first" sh <"$first/setup.sh" &>"$output" || :
+    stop "${first##*/}"
+    start "${first##*/}"
+    on_host "$first" "$restart" &>"$output"
+    sleep 3
+    on_host "$first" "! ls -d $data_dir 2>/dev/null && ! curl -s $(read_setting "$first" api)/v1/status/leader"
+    on_host "$first" "mv /root/disk $data_dir && { $restart; }" &>"$output"
+    WITHIN=180 eventually is_complete
 fi
