@@ -310,6 +310,15 @@ class Status(Case):
         outcomes = self.story.deploy(commits.RESTART, command="status")
         self.fails(outcomes, "10.0.0.1 is unreachable", "tolerates 0 failures", "aren't deployed to server1")
 
+    def test_hosts_that_another_tool_has_changed_have_no_old_files(self) -> None:
+        servers = [self.story.find_machine(name) for name in ("server1", "server2", "server3")]
+        states = [dict(machine.state) for machine in servers]
+        self.succeeds(self.story.deploy(commits.RESTART))
+        for machine, state in zip(servers, states):
+            machine.state = state
+        self.story.wait(40)
+        self.succeeds(self.story.deploy(commits.RESTART, command="status"), "old files       none")
+
     def test_a_backup_that_is_three_intervals_old_needs_attention(self) -> None:
         self.story.wait(2 * 3600)
         self.succeeds(self.story.deploy(command="status"), "2 hours ago")

@@ -1,7 +1,6 @@
 """The command `status`. It changes nothing, and works without a leader.
 
-It asks only the servers and the proxies, unless the team's own tools have started the cluster, and no run has recorded
-its hosts yet.
+It asks only the servers and the proxies, unless the team's own tools may have installed the bundle on other hosts.
 """
 
 from __future__ import annotations
@@ -12,6 +11,7 @@ from dataclasses import replace
 
 from ...consul.keyring import read_keyring
 from ...consul.members import call_members, parse_members
+from ...model.contract import Host
 from ...model.errors import ApiError, DeployError, count
 from ...objects.acl import AclObjects
 from ...objects.peerings import Peerings
@@ -28,7 +28,7 @@ from ...run.run import Run
 from .catalog_status import read_lasting_mismatches, read_silent_peerings
 from .formatting import create_status_json, format_status, list_status_notes
 from .health import DatacenterHealth, LeaderAnswers
-from .problems import find_status_problems
+from .problems import find_status_problems, list_outdated_hosts
 from .reading import (
     read_all_proxies,
     read_certificate_health,
@@ -47,7 +47,9 @@ def show_status(run: Run) -> None:
     datacenters = [observe_health(run, name) for name in run.selection.datacenters]
     for cluster in run.contract.clusters:
         observe_settled_federation(run, cluster)
-    observe_unrecorded_hosts(run, [health.name for health in datacenters if health.answers.has_state])
+    for health in datacenters:
+        if health.answers.has_state:
+            observe_outdated_hosts(run, health.name)
     proxies = read_all_proxies(run.connections)
 
     problems = find_status_problems(run.facts, datacenters, proxies, datetime.datetime.now(datetime.timezone.utc))
@@ -59,15 +61,29 @@ def show_status(run: Run) -> None:
     run.result.summary = f"{count(len(set(problems)), 'problem')}." if problems else "healthy."
 
 
-def observe_unrecorded_hosts(run: Run, datacenters: Sequence[str]) -> None:
-    """Compares the hosts of these datacenters with the bundle, if the deployment state has none of them."""
-    unrecorded = [name for name in datacenters if not run.state[name].hosts and name not in run.observed.lost_states]
-    hosts = [host for host in run.selection.hosts if host.datacenter in unrecorded]
+def observe_outdated_hosts(run: Run, datacenter: str) -> None:
+    """Compares the hosts to which no run has deployed the bundle, because another tool can have installed it.
+
+    If runs have recorded the hosts, most teams use no other tool. So one host must first show that.
+    """
+    if datacenter in run.observed.lost_states:
+        return
+    selected = {host.key for host in run.selection.hosts}
+    hosts = [host for host in list_outdated_hosts(run.facts, datacenter) if host.key in selected]
+    if hosts and run.state[datacenter].hosts:
+        first = min(hosts, key=lambda host: not host.is_server)
+        compare_hosts(run, [first])
+        report = run.observed.reports.get(first.key)
+        hosts = [host for host in hosts if host is not first] if report and report.has_bundle else []
     if hosts:
-        outcomes = run.connections.for_each(
-            hosts, lambda host: read_report(run.connections, host, admitted=[]), counted_as="compared"
-        )
-        run.observe(run.observed.with_reports({host.key: one for host, one in select_successes(outcomes).items()}))
+        compare_hosts(run, hosts)
+
+
+def compare_hosts(run: Run, hosts: Sequence[Host]) -> None:
+    outcomes = run.connections.for_each(
+        hosts, lambda host: read_report(run.connections, host, admitted=[]), counted_as="compared"
+    )
+    run.observe(run.observed.with_reports({host.key: one for host, one in select_successes(outcomes).items()}))
 
 
 def observe_health(run: Run, datacenter: str) -> DatacenterHealth:
