@@ -68,6 +68,7 @@ title 'a new client'
 address=$(read_setting "$first" address) address=${address%.*}.250
 write_inventory "$settings" "datacenters: { $datacenter: { clients: { hosts: { added: { address: $address } } } } }"
 add_host added "$address"
+if [[ $(read_setting "$first" service_manager) == supervisor ]]; then on added 'systemctl enable --now supervisor'; fi
 mkdir "$described/hosts/$datacenter/added"
 printf '%s\n' "address=$address" "$(grep -E '^(binary|version)=' "$first/install.conf")" \
     >"$described/hosts/$datacenter/added/install.conf"
