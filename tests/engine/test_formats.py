@@ -9,6 +9,7 @@ from typing import Any
 from unittest import mock
 
 from consulgen_deploy.model import state
+from consulgen_deploy.policy.approvals import convert_source
 
 from test_host_functions import run_bash
 
@@ -71,6 +72,15 @@ class ReleasedSamples(unittest.TestCase):
                     self.assert_contains(written[field], stored[field])
             server = f"dc1/server1 {self.SERVER}"
             self.assert_contains(written["hosts"][server], stored["hosts"][server])
+
+    def test_a_recorded_default_is_no_change_of_the_inventory(self) -> None:
+        recorded = (SAMPLES / "518d9afb7/source.json").read_text()
+        # The same inventory without `tls: false`
+        expected = (SAMPLES / "e27e121b3/source.json").read_text().replace("1.22.7", "2.1.1")
+        self.assertEqual(convert_source(recorded), expected)
+        self.assertEqual(convert_source(expected), expected)
+        both_off = recorded.replace("gossip: true", "gossip: False")
+        self.assertEqual(convert_source(both_off), expected.replace('    "gossip: true",\n', ""))
 
     def assert_contains(self, written: Any, stored: Any) -> None:
         if isinstance(stored, dict):

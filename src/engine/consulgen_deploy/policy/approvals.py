@@ -6,6 +6,7 @@ keeps the deployed sources.
 """
 
 import hashlib
+import re
 from collections.abc import Iterator
 
 from ..model.contract import AcceptedRisk
@@ -25,6 +26,12 @@ def hash_text(text: str) -> str:
 def compute_approval(deployed: str, wanted: str) -> str:
     """Returns the approval for the texts of two files deploy/source.json."""
     return hash_text(hash_text(deployed) + hash_text(wanted))[:12]
+
+
+def convert_source(source: str) -> str:
+    """Returns a recorded source as ConsulGen writes it today: without lines such as `tls: false`, which 0.2.0 kept."""
+    line = r'\n    "(?:gossip|tls): (?i:false)"'
+    return re.sub(f",{line}", "", re.sub(f"{line},", "", source))  # The last line has no comma of its own.
 
 
 def is_unused(facts: Facts, datacenter: str) -> bool:
@@ -76,7 +83,9 @@ def find_missing_approvals(facts: Facts) -> Iterator[str]:
     """Yields a refusal for each deployed inventory that differs from the bundle's, unless that pair is approved."""
     wanted = facts.bundle.read_source()
     for deployed in list_deployed_sources(facts):
-        if deployed == wanted or compute_approval(deployed, wanted) in facts.confirmed.approvals:
+        # `apply` approves the recorded text, and `plan --base` the text that it writes for the deployed commit.
+        forms = {deployed, convert_source(deployed)}
+        if wanted in forms or any(compute_approval(form, wanted) in facts.confirmed.approvals for form in forms):
             continue
         text = (
             f"The inventory has changed since {facts.contract.name} was deployed, and no plan has approved that change."
