@@ -81,6 +81,7 @@ commit_edit() { # SED EXPRESSION...
     git commit -q -m change
 }
 git init -q -b main
+printf '%s\n' /password /values >.gitignore
 commit_edit '/^deploy:/d' 's/install: local, //' '/^  dc1:/a\    networks: [10.0.0.0/16]'
 git checkout -q -b first main
 commit_edit '/web2:/i\        app1: { address: 10.0.1.3 }'
