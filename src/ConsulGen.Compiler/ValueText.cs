@@ -135,7 +135,7 @@ public static class OriginText
 
     private static string DescribeOrigin(Origin origin) =>
         $"{origin.Span.Path}:{origin.Span.Line}:{origin.Span.Column}"
-        + (origin.Level.Length > 0 ? $" ({origin.Level})" : "");
+        + (origin.Level is null ? "" : $" ({origin.Level})");
 }
 
 /// <summary>An effective value of a host, with its origin.</summary>

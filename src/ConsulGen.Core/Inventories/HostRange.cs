@@ -148,7 +148,7 @@ internal sealed class RangedHost(HostEntry template, bool hasLevel, HostRange ra
                 ? template.Level
                 : template.Level with
                 {
-                    Label = "host " + name,
+                    Label = new(LevelKind.Host, name),
                     Settings = template.Level.Settings.Select(setting => At(setting.Value, index)),
                 };
             return template with

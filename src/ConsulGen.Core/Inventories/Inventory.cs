@@ -167,14 +167,14 @@ public sealed record SecretDefinition(string Name, SourceSpan Span, SecretSource
 }
 
 /// <summary>A level of inheritance: the inventory, a datacenter, a role, a group or a host.</summary>
-/// <param name="Label">For findings and <c>inspect</c>, such as "inventory", "clients of dc1" or "host node4".</param>
+/// <param name="Label">Which level it is. Its values have that in their origin.</param>
 /// <param name="Parent">The level that it inherits from.</param>
 /// <param name="Settings">What the level sets itself, by <see cref="LevelKey"/>. A null removes an inherited
 /// value.</param>
-public sealed record Level(string Label, Level? Parent, MapValue Settings)
+public sealed record Level(LevelName Label, Level? Parent, MapValue Settings)
 {
     /// <summary>The name of the trait that it stands for. Null for other levels.</summary>
-    public string? Trait { get; init; }
+    public string? Trait => Label.Kind == LevelKind.Trait ? Label.Name : null;
 
     /// <summary>Compares by reference. Comparing the content would include all parents.</summary>
     public bool Equals(Level? other) => ReferenceEquals(this, other);

@@ -35,7 +35,7 @@ public sealed class InventoryReader
 
     private Inventory Read(YamlMapping root, string defaultName)
     {
-        var level = ReadLevel(root, "inventory", null, isRoot: true);
+        var level = ReadLevel(root, LevelName.Root, null, isRoot: true);
         _traits = new Traits(root, (map, label) => ReadLevel(map, label, null), _findings);
         var inventory = new Inventory(ReadName(root, defaultName))
         {
@@ -43,19 +43,19 @@ public sealed class InventoryReader
             Header = ReadHeader(root),
             IsImported = IsImported(root),
             Identity = InventoryIdentity.Read(root),
-            Deploy = DeploySettings.Read(_values.Map(root, "deploy", "inventory", ValueRules.Plain), _findings),
+            Deploy = DeploySettings.Read(_values.Map(root, "deploy", LevelName.Root, ValueRules.Plain), _findings),
             Root = level,
             Datacenters = [.. ReadDatacenters(root, level).OrderBy(d => d.Name, StringComparer.Ordinal)],
             Federation = FederationChoice.Read(root),
             Secrets = ReadSecrets(root),
-            PortSets = _values.Map(root, "port_sets", "inventory", ValueRules.Plain),
+            PortSets = _values.Map(root, "port_sets", LevelName.Root, ValueRules.Plain),
             Prometheus = ReadPrometheus(root),
-            Templates = _values.Map(root, "templates", "inventory", ValueRules.Plain),
+            Templates = _values.Map(root, "templates", LevelName.Root, ValueRules.Plain),
             AclObjects = root["acl"] is YamlMapping acl
-                ? _values.ReadMap(new(acl.Span, [.. acl.Entries.Where(IsAclObject)]), "inventory", ValueRules.Lines)
+                ? _values.ReadMap(new(acl.Span, [.. acl.Entries.Where(IsAclObject)]), LevelName.Root, ValueRules.Lines)
                 : MapValue.Empty,
-            Lint = _values.Map(root, "lint", "inventory", ValueRules.Lines),
-            ConfigEntries = ReadEntries(root, "inventory"),
+            Lint = _values.Map(root, "lint", LevelName.Root, ValueRules.Lines),
+            ConfigEntries = ReadEntries(root, LevelName.Root),
             ReplacingEntries = root["config_entries"] is YamlSequence { ReplacesInherited: true } own ? own.Span : null,
             Risks = RiskAcceptance.Read(root, _findings),
         };
@@ -65,23 +65,23 @@ public sealed class InventoryReader
 
     private string ReadHeader(YamlMapping root) =>
         root["header"] is YamlScalar { IsNull: false } header
-            ? ((ScalarValue)_values.Read(header, "inventory", ValueRules.Lines)).Text.TrimEnd()
+            ? ((ScalarValue)_values.Read(header, LevelName.Root, ValueRules.Lines)).Text.TrimEnd()
             : "";
 
     /// <summary><c>prometheus: true</c> is short for <c>scrape_agents: true</c>.</summary>
     private MapValue? ReadPrometheus(YamlMapping root) =>
         root["prometheus"] switch
         {
-            YamlMapping => _values.Map(root, "prometheus", "inventory", ValueRules.Plain),
+            YamlMapping => _values.Map(root, "prometheus", LevelName.Root, ValueRules.Plain),
             YamlScalar word when CoreSchema.Resolve(word) is (ScalarKind.Boolean, "true") => _values.ReadMap(
                 new YamlMapping(word.Span, [new(new(word.Span, "scrape_agents", plain: false), word)]),
-                "inventory",
+                LevelName.Root,
                 ValueRules.Plain
             ),
             _ => null,
         };
 
-    private ImmutableArray<MapValue> ReadEntries(YamlMapping map, string label) =>
+    private ImmutableArray<MapValue> ReadEntries(YamlMapping map, LevelName label) =>
         [
             .. from entry in (map["config_entries"] as YamlSequence)?.Items.OfType<YamlMapping>() ?? []
             select _values.ReadMap(entry, label, ValueRules.Lines | ValueRules.Secrets),
@@ -113,7 +113,7 @@ public sealed class InventoryReader
         return defaultName;
     }
 
-    private Level ReadLevel(YamlMapping map, string label, Level? parent, bool isRoot = false)
+    private Level ReadLevel(YamlMapping map, LevelName label, Level? parent, bool isRoot = false)
     {
         if (map["acl"] is YamlMapping acl && acl.Entries.Any(IsAclObject))
         {
@@ -180,11 +180,11 @@ public sealed class InventoryReader
 
     private DatacenterEntry ReadDatacenter(string name, SourceSpan span, YamlMapping map, YamlMapping root, Level top)
     {
-        var level = ReadLevel(map, "datacenter " + name, WithTraits(map, top));
+        var level = ReadLevel(map, new(LevelKind.Datacenter, name), WithTraits(map, top));
         var hosts = new List<HostEntry>();
         foreach (var role in Role.All)
             if (map.Entries.FirstOrDefault(e => e.Key.Text == role.Key) is (var roleKey, YamlMapping groupMap))
-                ReadGroup(roleKey, groupMap, $"{role.Key} of {name}", level, role, hosts);
+                ReadGroup(roleKey, groupMap, new(LevelKind.Role, role.Key, level.Label), level, role, hosts);
         var servers = map.Entries.FirstOrDefault(e => e.Key.Text == "servers").Key;
         return new DatacenterEntry(name, span, StableOrder.Sort(hosts, Compare))
         {
@@ -203,7 +203,7 @@ public sealed class InventoryReader
         {
             if (map[setting] is { IsNull: true })
                 return MapValue.Empty;
-            var inherited = _values.Map(root, setting, "inventory", rules);
+            var inherited = _values.Map(root, setting, LevelName.Root, rules);
             return Merge.Maps(inherited, _values.Map(map, setting, level.Label, rules));
         }
     }
@@ -215,7 +215,7 @@ public sealed class InventoryReader
         foreach (var (key, value) in machines.Entries)
             if (value is YamlMapping map && IsNodeName(key, key.Text))
             {
-                var label = "external machine " + key.Text;
+                var label = new LevelName(LevelKind.ExternalMachine, key.Text);
                 yield return new ExternalMachine(
                     key.Text,
                     key.Span,
@@ -233,7 +233,7 @@ public sealed class InventoryReader
     private void ReadGroup(
         YamlScalar name,
         YamlMapping map,
-        string label,
+        LevelName label,
         Level parent,
         Role role,
         List<HostEntry> hosts,
@@ -263,7 +263,7 @@ public sealed class InventoryReader
         if (map["groups"] is YamlMapping groups)
             foreach (var (key, value) in groups.Entries)
                 if (value is YamlMapping group)
-                    ReadGroup(key, group, $"group {key.Text} of {label}", level, role, hosts, prefix + key.Text);
+                    ReadGroup(key, group, new(LevelKind.Group, key.Text, label), level, role, hosts, prefix + key.Text);
 
         static bool IsSettingOrEmpty(YamlEntry entry) =>
             entry.Key.Text is "hosts" or "groups"
@@ -329,7 +329,7 @@ public sealed class InventoryReader
 
     private HostEntry ReadHost(string name, SourceSpan span, YamlMapping map, Level group, Role role)
     {
-        var label = "host " + name;
+        var label = new LevelName(LevelKind.Host, name);
         var level = map.Entries.All(e => IsHostKey(e.Key.Text)) ? group : ReadLevel(map, label, group);
         return new HostEntry(name, span, role, level)
         {

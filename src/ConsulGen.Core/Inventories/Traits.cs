@@ -17,7 +17,7 @@ internal sealed class Traits
     private bool _isExceeded;
 
     /// <param name="read">Creates a level without a parent from a mapping and a label.</param>
-    public Traits(YamlMapping root, Func<YamlMapping, string, Level> read, FindingBag findings)
+    public Traits(YamlMapping root, Func<YamlMapping, LevelName, Level> read, FindingBag findings)
     {
         _findings = findings;
         if (root["traits"] is not YamlMapping traits)
@@ -37,7 +37,7 @@ internal sealed class Traits
         foreach (var (key, value) in traits.Entries)
         {
             var map = value as YamlMapping ?? new YamlMapping(key.Span, []);
-            _traits[key.Text] = new Trait(key, read(map, "trait " + key.Text) with { Trait = key.Text })
+            _traits[key.Text] = new Trait(key, read(map, new(LevelKind.Trait, key.Text)))
             {
                 Names = Names(map),
                 SelectsHosts = map[HostsFrom.Key] is YamlMapping,

@@ -19,7 +19,7 @@ public enum ValueRules
 /// <summary>Converts YAML nodes to values that know their level. Keys are sorted.</summary>
 internal sealed class ValueReader(FindingBag findings)
 {
-    public Value Read(YamlNode node, string level, ValueRules rules)
+    public Value Read(YamlNode node, LevelName? level, ValueRules rules)
     {
         var origin = new Origin(node.Span, level);
         switch (node)
@@ -51,7 +51,7 @@ internal sealed class ValueReader(FindingBag findings)
     /// <summary>
     /// Reads a setting of a level. Null if the key is missing or has another type, which the schema check reports.
     /// </summary>
-    public Entry? Setting(YamlMapping level, LevelKey key, string label)
+    public Entry? Setting(YamlMapping level, LevelKey key, LevelName? label)
     {
         if (level.Entries.FirstOrDefault(e => e.Key.Text == key.Name) is not { Key: { } name } entry)
             return null;
@@ -63,11 +63,12 @@ internal sealed class ValueReader(FindingBag findings)
     }
 
     /// <inheritdoc cref="Setting(YamlMapping, LevelKey, string)"/>
-    public Value? Setting(YamlEntry entry, LevelKey key, string label)
+    public Value? Setting(YamlEntry entry, LevelKey key, LevelName? label)
     {
         var (name, node) = entry;
         if (node is YamlScalar placeholder && PlaceholderSyntax.IsVariableOrItem(placeholder.Text))
             return Read(placeholder, label, key.Rules);
+        var preset = key.IsPreset && label is not null ? label with { Preset = key.Name } : null;
         return key.Expand(node) switch
         {
             YamlScalar scalar when !key.IsMap || CoreSchema.Resolve(scalar).Kind == ScalarKind.Null => Read(
@@ -76,8 +77,8 @@ internal sealed class ValueReader(FindingBag findings)
                 key.Rules
             ),
             YamlMapping map when key.IsPreset => MapValue.Sorted(
-                ReadMap(map, $"{key.Name} of {label}", key.Rules).Entries,
-                new Origin(name.Span, $"{key.Name} of {label}")
+                ReadMap(map, preset, key.Rules).Entries,
+                new Origin(name.Span, preset)
             ),
             YamlMapping map when key.IsMap => ReadMap(map, label, key.Rules),
             _ => null,
@@ -87,15 +88,15 @@ internal sealed class ValueReader(FindingBag findings)
     /// <summary>
     /// Reads the mapping at a key. Empty if the key is missing or has another type, which the schema check reports.
     /// </summary>
-    public MapValue Map(YamlMapping? parent, string key, string level, ValueRules rules) =>
+    public MapValue Map(YamlMapping? parent, string key, LevelName? level, ValueRules rules) =>
         parent?[key] is YamlMapping mapping ? ReadMap(mapping, level, rules) : MapValue.Empty;
 
     /// <summary>Reads the scalar at a key. Null if the key is missing. A null in the file is a scalar too.</summary>
-    public ScalarValue? Scalar(YamlMapping? parent, string key, string level) =>
+    public ScalarValue? Scalar(YamlMapping? parent, string key, LevelName? level) =>
         parent?[key] is YamlScalar scalar ? (ScalarValue)Read(scalar, level, ValueRules.Plain) : null;
 
     /// <summary>Never reads the mapping itself as a secret.</summary>
-    public MapValue ReadMap(YamlMapping mapping, string level, ValueRules rules)
+    public MapValue ReadMap(YamlMapping mapping, LevelName? level, ValueRules rules)
     {
         foreach (var entry in mapping.Entries)
             CheckCharacters(entry.Key.Text, entry.Key.Span, ValueRules.Plain);
@@ -105,7 +106,7 @@ internal sealed class ValueReader(FindingBag findings)
         );
     }
 
-    private Value ReadWithBases(YamlEntry entry, string level, ValueRules rules)
+    private Value ReadWithBases(YamlEntry entry, LevelName? level, ValueRules rules)
     {
         var value = Read(entry, level, rules);
         for (var i = entry.Key.Overrides.Length - 1; i >= 0; i--)
@@ -114,7 +115,7 @@ internal sealed class ValueReader(FindingBag findings)
     }
 
     /// <summary>Reads the value of an entry, by the rules of its key.</summary>
-    public Value Read(YamlEntry entry, string level, ValueRules rules)
+    public Value Read(YamlEntry entry, LevelName? level, ValueRules rules)
     {
         // A secret replaces a string. Metadata is a map, in which `secret` is a key like any other.
         if (entry is { Key.Text: "meta" or "Meta" or "node_meta", Value: YamlMapping metadata })

@@ -75,7 +75,7 @@ internal static class DerivedValues
 
     private static Topology Resolve(ImmutableArray<ImportedHost> hosts, Federation federation)
     {
-        var root = new Level("inventory", null, MapValue.Empty);
+        var root = new Level(LevelName.Root, null, MapValue.Empty);
         var datacenters = hosts.GroupBy(host => host.Datacenter).OrderBy(group => group.Key, StringComparer.Ordinal);
         var inventory = new Inventory("inventory")
         {
@@ -106,7 +106,7 @@ internal static class DerivedValues
             host.Span,
             host.IsServer ? Role.Server : Role.Client,
             new Level(
-                "host " + host.Name,
+                new(LevelKind.Host, host.Name),
                 root,
                 MapValue.Derived(
                     ("agent", EscapedPlaceholders.Escape(host.Agent.Without(Replaced))),

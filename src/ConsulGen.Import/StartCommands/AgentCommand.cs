@@ -197,7 +197,7 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
     /// <summary>Creates nested maps for the key's path, with a flag's text in the key's type.</summary>
     private static MapValue At(AgentKey key, string text, SourceSpan span)
     {
-        var origin = new Origin(span, "");
+        var origin = new Origin(span);
         // The words of Go's strconv.ParseBool.
         if (key.Type == "bool" && text is "1" or "t" or "T" or "TRUE" or "True")
             text = "true";

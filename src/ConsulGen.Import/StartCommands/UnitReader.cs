@@ -92,7 +92,7 @@ internal static partial class UnitReader
     public static MapValue ReadService(ImmutableArray<SourceText> files) =>
         MapValue.Sorted(
             from line in MergeDirectives(files)
-            let value = new ScalarValue(ScalarKind.String, line.Setting!.Value.Value) { Origin = new(line.Span, "") }
+            let value = new ScalarValue(ScalarKind.String, line.Setting!.Value.Value) { Origin = new(line.Span) }
             group (Value)value by line.Setting!.Value.Key into values
             select new Entry(
                 values.Key,

@@ -96,7 +96,7 @@ internal sealed partial class HostPairs
     private HashSet<SourceSpan> FindInheritedLines()
     {
         var hosts = _byNewPath.Values.Where(pair => pair.Relation == Relation.Same).Select(pair => pair.New!).ToList();
-        var ofLevels = HostLines.List(hosts).Where(origin => !origin.IsTrait);
+        var ofLevels = HostLines.List(hosts).Where(origin => origin.Level?.Kind != LevelKind.Trait);
         var ofServers = HostLines.List(hosts.Where(host => host.Role == Role.Server));
         var ofClients = HostLines.List(hosts.Where(host => host.Role == Role.Client));
         return [.. ofLevels.Concat(ofServers.Intersect(ofClients)).Select(origin => origin.Span)];

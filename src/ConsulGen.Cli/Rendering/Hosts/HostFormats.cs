@@ -74,8 +74,8 @@ internal sealed class HostJsonFormat(ValueText text)
     {
         var span = origin.Span;
         var place = new JsonObject { ["path"] = span.Path, ["line"] = span.Line, ["column"] = span.Column };
-        if (origin.Level.Length > 0)
-            place["level"] = text.Format(origin.Level);
+        if (origin.Level is { } level)
+            place["level"] = text.Format(level.ToString());
         return place;
     }
 }

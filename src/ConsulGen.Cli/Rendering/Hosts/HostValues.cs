@@ -15,7 +15,7 @@ internal sealed class HostValues
     public static ImmutableArray<HostValue> Read(Host host)
     {
         var values = new HostValues();
-        values.Add("address", host.Address, new Origin(host.AddressSpan, "host " + host.Name));
+        values.Add("address", host.Address, new Origin(host.AddressSpan, new(LevelKind.Host, host.Name)));
         if (host is Agent agent)
             values.AddAgent(agent);
         else if (host is LoadBalancer balancer)
@@ -43,7 +43,7 @@ internal sealed class HostValues
 
     private void AddAgent(Agent agent)
     {
-        Add("role", agent.Role.Name, new Origin(agent.Span, ""));
+        Add("role", agent.Role.Name, new Origin(agent.Span));
         AddIfSet("wan_address", agent.WanAddress, agent.Sources.WanAddress);
         AddIfSet("zone", agent.Zone, agent.Sources.Zone);
         AddPlacement(agent);
@@ -77,7 +77,7 @@ internal sealed class HostValues
 
     private void AddBalancer(LoadBalancer balancer)
     {
-        Add("role", "load balancer", new Origin(balancer.Span, ""));
+        Add("role", "load balancer", new Origin(balancer.Span));
         AddPlacement(balancer);
         Add("software", balancer.Software, balancer.Sources.Software?.Origin);
         AddIfSet("vip", balancer.Vip?.Text, balancer.Vip);
@@ -85,7 +85,7 @@ internal sealed class HostValues
             Add(
                 $"listeners.{listener.Role.Key}.{listener.Name.Name}",
                 Address.WithPort(balancer.PublicAddress, listener.Port),
-                new Origin(listener.Span, "")
+                new Origin(listener.Span)
             );
     }
 

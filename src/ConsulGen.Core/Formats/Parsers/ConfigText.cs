@@ -106,7 +106,7 @@ internal sealed class ObjectBuilder
                     ? e with { Value = new ListValue(items.ToImmutable()) { Origin = e.Value.Origin } }
                     : e
             ),
-            new Origin(span, "")
+            new Origin(span)
         );
 
     private static ImmutableArray<Value> ItemsOf(Value value) => value is ListValue list ? list.Items : [value];

@@ -69,7 +69,7 @@ internal sealed class HclParser
                 EnterNesting();
                 var inner = Entry(end, isLabel: true);
                 _depth--;
-                return new Entry(key, span, MapValue.Sorted([inner], new Origin(inner.KeySpan, "")));
+                return new Entry(key, span, MapValue.Sorted([inner], new Origin(inner.KeySpan)));
             case var _ when isLabel:
                 throw SyntaxError("Expected a block after the label.", "Add `{` here.");
             default:
@@ -95,7 +95,7 @@ internal sealed class HclParser
 
     private Value Value()
     {
-        var origin = new Origin(Span, "");
+        var origin = new Origin(Span);
         Value value;
         switch (_token.Kind)
         {
@@ -143,7 +143,7 @@ internal sealed class HclParser
     private ListValue List()
     {
         EnterNesting();
-        var origin = new Origin(Span, "");
+        var origin = new Origin(Span);
         Take();
         var items = ImmutableArray.CreateBuilder<Value>();
         while (_token.Kind != HclTokenKind.CloseBracket)

@@ -90,7 +90,7 @@ internal sealed partial class JsonParser(SourceText source, FindingBag findings,
 
     private Value ReadValue(ref Utf8JsonReader reader)
     {
-        var origin = new Origin(SpanOfToken(ref reader), "");
+        var origin = new Origin(SpanOfToken(ref reader));
         if (++_count > maxValues)
             throw new SyntaxException(_at.Index, 1, "It has too many values.", "Split it into several files.");
         if (reader.TokenType == JsonTokenType.StartObject)

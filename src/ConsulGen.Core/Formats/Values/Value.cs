@@ -2,19 +2,6 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Formats;
 
-/// <summary>Where a value comes from: its position, and its level, such as "clients of dc1" or "derived".</summary>
-public readonly record struct Origin(SourceSpan Span, string Level)
-{
-    public static Origin Derived => new(SourceSpan.None, "derived");
-
-    /// <summary>Whether it is in a trait, which hosts of unrelated groups can share.</summary>
-    public bool IsTrait => Level?.StartsWith("trait ", StringComparison.Ordinal) is true;
-
-    /// <summary>The host, or the range of hosts, that sets it. Null on other levels.</summary>
-    public string? Host =>
-        Level?.StartsWith("host ", StringComparison.Ordinal) is true ? Level["host ".Length..] : null;
-}
-
 /// <summary>A scalar, list, map or secret reference, from the inventory or derived from it.</summary>
 public closed class Value
 {

@@ -174,7 +174,7 @@ internal sealed partial class HostList
         // Without the variable, Ansible connects to the host's name, so use that name. A name without a dot is often
         // only an alias of SSH, and doesn't count.
         if (host.Key.AsSpan().Contains('.') && Address.IsValid(host.Key))
-            return (variable, new ScalarValue(ScalarKind.String, host.Key) { Origin = new(host.KeySpan, "") });
+            return (variable, new ScalarValue(ScalarKind.String, host.Key) { Origin = new(host.KeySpan) });
         return (variable, null);
     }
 

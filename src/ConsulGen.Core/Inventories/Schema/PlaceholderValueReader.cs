@@ -101,7 +101,7 @@ internal sealed class PlaceholderValueReader(FindingBag findings)
 
         YamlNode ConvertItem(Value item) =>
             isSpliced && item is ScalarValue { Span.Exists: true }
-                ? ToYaml(item, span with { Via = new(item.Span, owner?.Host ?? item.Origin.Host) }, place.Items)
+                ? ToYaml(item, span with { Via = new(item.Span, owner?.Host ?? item.Origin.Level?.Host) }, place.Items)
                 : ToYaml(item, Locate(item.Span), place.Items);
 
         YamlEntry ConvertEntry(Entry entry, Value inner)

@@ -113,7 +113,7 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
     /// <summary>The ACL objects of its preset, in the keys of the inventory's <c>acl</c>.</summary>
     public MapValue RenderAcl(Agent agent) =>
         Preset.Acl?.Render(Variables(agent, hasToken: true), Escapes.Yaml, null).Text is { } text
-            ? (MapValue)AppPreset.MoveTo(AppPreset.ReadYaml(text), new Origin(Span, "app " + Name))
+            ? (MapValue)AppPreset.MoveTo(AppPreset.ReadYaml(text), new Origin(Span, new(LevelKind.App, Name)))
             : MapValue.Empty;
 
     /// <summary>What its templates can use: the app's settings, and facts about its agent.</summary>

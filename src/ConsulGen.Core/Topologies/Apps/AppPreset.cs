@@ -129,7 +129,7 @@ public sealed class AppPreset
             foreach (var need in preset?.ListNeeds(version) ?? [])
             {
                 var value = MapValue.Nest(need.Key.Split('.'), ((MapValue)need.Value)["value"]!);
-                agent = Merge.Maps((MapValue)MoveTo(value, new Origin(app.KeySpan, "app " + app.Key)), agent);
+                agent = Merge.Maps((MapValue)MoveTo(value, new(app.KeySpan, new(LevelKind.App, app.Key))), agent);
             }
 
         return agent;
@@ -139,7 +139,7 @@ public sealed class AppPreset
     {
         var findings = new FindingBag();
         return YamlReader.Read(new SourceText("preset", text), findings) is { } root
-            ? new ValueReader(findings).ReadMap(root, "preset", ValueRules.Lines)
+            ? new ValueReader(findings).ReadMap(root, level: null, ValueRules.Lines)
             : throw new InvalidOperationException($"a preset is not valid YAML: {findings.Findings[0].Message}");
     }
 

@@ -77,7 +77,7 @@ internal sealed class AppReader(FindingBag findings)
                         ? $"Did you mean the preset `{close}`?"
                         : $"Set `{option.Key}` to {expected}."
                 );
-            return AppPreset.MoveTo(fallback ?? MapValue.Empty, new Origin(app.KeySpan, "app " + app.Key));
+            return AppPreset.MoveTo(fallback ?? MapValue.Empty, new(app.KeySpan, new(LevelKind.App, app.Key)));
         }
 
         var items = fallback is ListValue ? (value as ListValue)?.Items : [value];

@@ -34,7 +34,8 @@ internal sealed class HostSecrets(ImmutableSortedDictionary<string, SecretDefini
 
     private SecretDefinition Expanded(SecretDefinition secret, Placeholders placeholders)
     {
-        var written = new ScalarValue(ScalarKind.String, secret.Text) { Origin = new Origin(secret.Span, "secrets") };
+        var origin = new Origin(secret.Span, new(LevelKind.Secrets));
+        var written = new ScalarValue(ScalarKind.String, secret.Text) { Origin = origin };
         var expanded = placeholders.Expand(written, "secrets", secret.Name);
         var path = expanded.Text;
         if (!NamePatterns.IsAbsolutePath(path))

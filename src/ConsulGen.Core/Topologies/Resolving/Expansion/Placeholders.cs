@@ -401,7 +401,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
     {
         if (value.Span.Via is { Span.Exists: true } earlier)
             return earlier;
-        return value.Span.Exists ? new ValueSource(value.Span, value.Span.Via?.Host ?? value.Origin.Host) : null;
+        return value.Span.Exists ? new ValueSource(value.Span, value.Span.Via?.Host ?? value.Origin.Level?.Host) : null;
     }
 
     private Value? ReportMissing(string name, SourceSpan span, in Scope scope)
