@@ -18,8 +18,8 @@ internal abstract class LintCheck(string name) : AuditCheck(name)
     protected List<(string Message, string Help)> Lint(Topology topology)
     {
         var findings = new List<(string, string)>();
-        _rule.Check(topology, (_, message, help, _, _, _, _, cause, _) =>
-            findings.Add((message.ToString(), AgentFileFindings.AdaptHelp(Name, cause, help) ?? help))
+        _rule.Check(topology, (_, message, help, _, _, _, _, _, fileHelp, _) =>
+            findings.Add((message, AgentFileFindings.ChooseHelp(help, fileHelp)!))
         );
         return findings;
     }

@@ -16,8 +16,21 @@ public sealed class Fixer
     /// <param name="Counts">The number of fixes so far, by path.</param>
     private sealed record State(Compilation Inventory, ImmutableDictionary<string, int> Counts)
     {
-        public HashSet<(string Rule, string Message)> Errors { get; } =
-        [.. Inventory.Findings.Where(f => f.Severity == Severity.Error).Select(f => (f.Rule, f.Shared ?? f.Message))];
+        private List<Finding> Errors { get; } = [.. Inventory.Findings.Where(f => f.Severity == Severity.Error)];
+
+        /// <summary>
+        /// Whether it has an error that an earlier state lacks. A fix moves lines, so errors are known by the text at
+        /// their position. If a fix rewrites that text, an error without a fix of its own is known by its condition.
+        /// </summary>
+        public bool AddsErrorsTo(State earlier)
+        {
+            var gone = earlier.Errors.ExceptBy(Errors.Select(Identify), Identify).Where(error => error.Fix is null);
+            var rewritten = gone.Select(error => error.IdentifyAt("")).ToHashSet();
+            var added = Errors.ExceptBy(earlier.Errors.Select(Identify), Identify);
+            return added.Any(error => !rewritten.Contains(error.IdentifyAt("")));
+
+            static FindingIdentity Identify(Finding error) => error.IdentifyAt(error.Span.Text);
+        }
     }
 
     /// <summary>The files of the inventory, with the number of fixes in each.</summary>
@@ -63,7 +76,7 @@ public sealed class Fixer
     private State ApplyHarmless(State state, List<FixId> ids, HashSet<FixId> waiting)
     {
         var all = FixAll(ApplyFixes(state, [.. ids]), waiting);
-        if (all.Errors.IsSubsetOf(state.Errors))
+        if (!all.AddsErrorsTo(state))
             return all;
         if (ids.Count == 1)
         {

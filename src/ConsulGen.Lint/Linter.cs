@@ -37,19 +37,20 @@ public static class Linter
             findings.Add(bag);
 
         LintRule.Report ReportOf(int i) =>
-            (span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, call) =>
+            (span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, fileHelp, call) =>
             {
                 if (mayBeNew)
                     found[i].Add(NewerConsul.CreateWarning(span));
                 else
                     found[i].Add(
-                        new Finding(rules[i].Name, Severity.Error, span, message.ToString(), help)
+                        new Finding(rules[i].Name, Severity.Error, span, message, help)
                         {
                             Fix = fix,
-                            Shared = message.Shared,
+                            FileHelp = fileHelp,
                             IsAlwaysOn = isAlwaysOn,
                             Subject = objects is null ? Subject.None : new Subject { Objects = [.. objects] },
-                            Cause = cause ?? $"{call}",
+                            Condition = call,
+                            Cause = cause,
                         }
                     );
             };
@@ -90,7 +91,7 @@ public static class Linter
             .Select(f => f with { Severity = settings.SeverityOf(settings.Rules[f.Rule]) ?? f.Severity })
             .ToList();
         shown.AddRange(FindUnusedSuppressions(settings, suppressions));
-        var combined = shown.GroupBy(WithoutDetails).Select(Combine);
+        var combined = shown.GroupBy(finding => finding.Identity).SelectMany(Merge);
         var limited = combined.GroupBy(f => (f.Rule, f.Span)).SelectMany(LimitPerPosition);
         ImmutableArray<Finding> sorted =
         [
@@ -109,10 +110,6 @@ public static class Linter
 
         // A placeholder can have another value on each host.
         static (SourceSpan, SourceSpan) ValueOf(Finding finding) => (finding.Span, finding.Span.Via?.Span ?? default);
-
-        // Findings count as equal if they differ only in the Consul version, the help or the fix.
-        static Finding WithoutDetails(Finding finding) =>
-            new(finding.Rule, finding.Severity, finding.Span, finding.Shared ?? finding.Message);
     }
 
     private static IEnumerable<Finding> FindUnusedSuppressions(LintSettings settings, Suppressions suppressions)
@@ -179,10 +176,17 @@ public static class Linter
     }
 
     /// <summary>
-    /// Combines equal findings of hosts that share a value. It keeps the fix only if all have the same. If the
-    /// value is that of a placeholder, the help says where it comes from.
+    /// Merges the findings with one identity. If the rule names no cause, they can be about different things, such as
+    /// two missing keys, so only exact repeats are merged.
     /// </summary>
-    private static Finding Combine(IGrouping<Finding, Finding> equal)
+    private static IEnumerable<Finding> Merge(IGrouping<FindingIdentity, Finding> same) =>
+        same.Key.Cause is null ? same.GroupBy(finding => finding.Message).Select(Combine) : [Combine(same)];
+
+    /// <summary>
+    /// Combines the findings of hosts that share a value. It keeps the fix only if all have the same. If the value is
+    /// that of a placeholder, the help says where it comes from.
+    /// </summary>
+    private static Finding Combine(IEnumerable<Finding> equal)
     {
         var first = equal.First();
         if (ValueSource.Describe([.. equal.Select(finding => finding.Span)]) is { } source)

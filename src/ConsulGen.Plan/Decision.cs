@@ -86,16 +86,14 @@ public sealed record Decision(Verdict Verdict, string Cause = "")
         return new Decision(plan.Changes.IsEmpty ? Verdict.NoChange : Verdict.Safe);
     }
 
-    /// <summary>
-    /// Blocks the plan because of an error. If the message names no host, it adds the hosts that get the line.
-    /// </summary>
-    public static Decision FromError(Finding error, Topology topology)
+    /// <summary>Blocks the plan because of an error, and adds the hosts that get its line.</summary>
+    private static Decision FromError(Finding error, Topology topology)
     {
         var cause = Sentences.First(error.Message);
         var hosts = HostLines.FindHosts(topology, error.Span).Select(host => host.Name).ToList();
-        if (hosts.Count == 0 || hosts.Exists(cause.Split(' ', ',', '.').Contains))
+        if (hosts.Count == 0)
             return new Decision(Verdict.Blocked, cause);
-        return new Decision(Verdict.Blocked, $"{cause.TrimEnd('.')} (on {HostNames.Short(hosts, maxNames: 3)}).");
+        return new(Verdict.Blocked, $"{cause.TrimEnd('.')} (set for {HostNames.Short(hosts, maxNames: 3)}).");
     }
 
     private static Decision FromRisk(Verdict verdict, Risk risk) => FromMessage(verdict, risk.Headline ?? risk.Message);

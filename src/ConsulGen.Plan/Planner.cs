@@ -62,6 +62,7 @@ public static class Planner
         var (risks, accepted) = Judge(old, next, change, stages, settings, writer);
         List<Risk> found = [.. risks, .. accepted.Select(item => item.Risk)];
         var unexplained = new UnexplainedChanges(change, text).Find(objects, bundle, settings.DeployedBy).ToList();
+        var infos = next.Findings.Where(finding => finding.Severity == Severity.Info);
         var newWarnings = NewWarnings.Find(old, next, found, change);
         var notJudged = new UncheckedChanges(old, next, change, replaced, text);
         ImmutableArray<UncheckedChange> notChecked = next.HasErrors
@@ -72,6 +73,7 @@ public static class Planner
             Errors = errors,
             OldErrors = [.. old?.Findings.Where(f => f.Severity == Severity.Error) ?? []],
             NewWarnings = newWarnings,
+            NewInfos = [.. new FindingPairs(old, next, change).FindNew(infos)],
             Accepted = accepted,
             Changes = ChangeList.Create(change, objects, text, settings.Hosts, notChecked),
             Unchecked = notChecked,
@@ -190,7 +192,7 @@ public static class Planner
                         Issue = issue,
                         Objects = named,
                         Datacenter = datacenter,
-                        Cause = call,
+                        Condition = call,
                         Headline = headline is null ? null : text.Format(headline),
                         Users = [.. (users ?? []).Distinct().Select(u => u with { Name = text.Format(u.Name) })],
                     }
@@ -263,6 +265,9 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
 
     /// <summary>Warnings of <c>lint</c> that the old inventory doesn't have. They don't block the plan.</summary>
     public ImmutableArray<Finding> NewWarnings { get; init; } = [];
+
+    /// <summary>Infos of <c>lint</c> that the old inventory doesn't have. They don't affect the verdict.</summary>
+    public ImmutableArray<Finding> NewInfos { get; init; } = [];
 
     /// <summary>Risks that the new inventory accepts. They don't block the plan.</summary>
     public ImmutableArray<AcceptedRisk> Accepted { get; init; } = [];

@@ -28,9 +28,12 @@ internal sealed class DocTables(string root, string schema)
             .Select(file => Path.GetRelativePath(root, file).Replace('\\', '/'))
             .ToLookup(Path.GetFileNameWithoutExtension);
         var rows = rules.Select(rule =>
-            $"| [{rule.Name}](../../{pages[rule.Name].First()}) | {Describe(rule.Severity)} | {rule.Title} |"
+            $"| [{rule.Name}](../../{pages[rule.Name].First()}) | {DescribeSeverity(rule)} | {rule.Title} |"
         );
         return Format($"| {kind} | severity | |", rows);
+
+        string DescribeSeverity(DocumentedRule rule) =>
+            Describe(rule.Severity) + (rule is LintRule { IsForProduction: true } ? " [in production](#profiles)" : "");
     }
 
     private static string ListCommands()

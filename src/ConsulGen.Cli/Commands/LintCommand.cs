@@ -146,7 +146,7 @@ internal static class LintCommand
             context.Note($"{note.Position}{note.Finding.Message} {note.Finding.Help}");
         if (import.Agents.Any(host => host.Consul["version"] is null))
             context.Note("The files don't show the release of Consul. To name yours, add --consul-version.");
-        return compilation;
+        return BundleSuppressions.Apply(compilation, path, options.Profile, context);
     }
 
     private static void ReportSuccess(

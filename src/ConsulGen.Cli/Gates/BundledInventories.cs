@@ -71,7 +71,7 @@ internal sealed class BundledInventories
         };
 
     /// <summary>A stranger may have written the manifest, so its path must not lead anywhere else.</summary>
-    private static bool IsUsualPath(string path) =>
+    public static bool IsUsualPath(string path) =>
         path.Split('/') is [_] or [Inventory.UsualDirectory, _]
         && SkippedClusters.IsPlainFileName(path.Split('/')[^1])
         && !path.AsSpan().ContainsAny(@"\:*?")

@@ -94,7 +94,6 @@ internal sealed class Gate
                 ? _review.FindStaleExport(change)?.ToProblem() ?? problem
                 : problem,
             Plan = plan,
-            BaseFindings = change.Old?.Findings ?? [],
         };
     }
 

@@ -21,12 +21,12 @@ internal sealed class GateResult(IEnumerable<InventoryResult> inventories)
             var worst = Inventories[0];
             if (Inventories.Length == 1 || Verdict is null or NoChange)
                 return worst.Heading;
-            if (worst.Plan is { } plan && PlanText.IsRoutine(plan) && Verdict == plan.Verdict)
+            if (IsRoutine)
             {
                 var changed = Inventories.Where(inventory => inventory.Verdict > NoChange).ToList();
                 var costs = changed.GroupBy(inventory => PlanCost.Describe(inventory.Plan!));
                 var parts = costs.Select(alike => $"{alike.Key} (in {NamePaths(alike)})");
-                var tasks = plan.HasManualTasks ? " It needs manual steps." : "";
+                var tasks = worst.Plan!.HasManualTasks ? " It needs manual steps." : "";
                 return $"{worst.Label}: {string.Join("; ", parts)}.{tasks}";
             }
 
@@ -38,6 +38,15 @@ internal sealed class GateResult(IEnumerable<InventoryResult> inventories)
     /// <summary>Each inventory with all that the gate has found, for the formats of <c>lint</c>.</summary>
     public List<Compilation> Findings =>
         field ??= FindingReport.RemoveRepeated(Inventories.Select(GateFindings.Collect));
+
+    /// <summary>Whether even the worst inventory has only a plan without warnings.</summary>
+    private bool IsRoutine => Inventories[0].Plan is { } plan && PlanText.IsRoutine(plan) && Verdict == plan.Verdict;
+
+    /// <summary>Whether <see cref="Heading"/> says all that the inventory's own heading would.</summary>
+    public bool IsInHeading(InventoryResult inventory) =>
+        IsRoutine && Verdict > NoChange
+            ? inventory is { Verdict: Safe, Plan: { } plan } && !PlanText.NeedsOwnTools(plan)
+            : inventory.Heading == Inventories[0].Heading;
 
     private static string NamePaths(IEnumerable<InventoryResult> inventories) =>
         Sentences.List(inventories.Select(inventory => $"`{inventory.Path}`"));

@@ -13,9 +13,6 @@ internal sealed record InventoryResult(string Path, Compilation? Inventory)
 
     public GateProblem? Problem { get; init; }
 
-    /// <summary>The findings of the old inventory. Empty without a base.</summary>
-    public ImmutableArray<Finding> BaseFindings { get; init; } = [];
-
     public bool IsUnreadable => Inventory is UnreadableInput || Problem?.Rule == GateRule.BaseUnreadable;
 
     /// <summary>The findings of <c>lint</c> if there is no plan. A plan selects those that count by itself.</summary>
@@ -58,8 +55,7 @@ internal sealed record InventoryResult(string Path, Compilation? Inventory)
         var shown = Plan.Errors.Concat(Plan.NewWarnings).ToLookup(finding => finding.Span, finding => finding.Rule);
         // A risk that names its users says more than the finding at the same position.
         var explained = Plan.Risks.Where(risk => !risk.Users.IsEmpty).Select(risk => risk.Span).ToHashSet();
-        var old = BaseFindings.Select(f => (f.Rule, f.Message)).ToHashSet();
-        var findings = Inventory.Findings.Where(f => f.Severity > Severity.Info || !old.Contains((f.Rule, f.Message)));
+        var findings = Inventory.Findings.Where(f => f.Severity > Severity.Info).Concat(Plan.NewInfos);
         return [.. findings.Where(f => !shown[f.Span].Contains(f.Rule) && !explained.Contains(f.Span))];
     }
 

@@ -40,7 +40,7 @@ internal static class FindingReport
     public static List<Compilation> RemoveRepeated(IEnumerable<Compilation> inventories)
     {
         var compilations = new List<Compilation>();
-        var reported = new HashSet<FindingKey>();
+        var reported = new HashSet<(FindingIdentity, Severity)>();
         foreach (var inventory in inventories)
         {
             var findings = inventory.Findings.RemoveAll(f => reported.Contains(Identify(f)));
@@ -51,8 +51,8 @@ internal static class FindingReport
         return compilations;
     }
 
-    private static FindingKey Identify(Finding finding) =>
-        new(finding.Span.Path, finding.Span.Line, finding.Span.Column, finding.Rule, finding.Message);
+    /// <summary>A warning in one inventory must not hide the same finding as an error in the next.</summary>
+    private static (FindingIdentity, Severity) Identify(Finding finding) => (finding.Identity, finding.Severity);
 
     private static string Summary(List<Finding> findings)
     {
@@ -62,6 +62,4 @@ internal static class FindingReport
             .Select(g => Quantity.Format(g.Count(), FindingText.Describe(g.Key)));
         return string.Join(", ", counts);
     }
-
-    private sealed record FindingKey(string Path, int Line, int Column, string Rule, string Message);
 }

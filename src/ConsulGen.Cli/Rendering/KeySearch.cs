@@ -20,7 +20,10 @@ internal static class KeySearch
         "traits",
     ];
 
-    /// <summary>The keys and placeholders with this name, which can be the end of a path.</summary>
+    /// <summary>
+    /// The keys and placeholders with this name, which can be the end of a path. If there are some, the top-level
+    /// keys that start with it follow, such as <c>dns_forward</c> for <c>dns</c>.
+    /// </summary>
     public static List<(string Name, string Description)> FindByName(string word)
     {
         var name = word.Trim('$', '{', '}');
@@ -28,7 +31,9 @@ internal static class KeySearch
         if (word.StartsWith('$'))
             return [.. placeholders];
         var keys = ListKeys().Where(key => $".{key.Path}".EndsWith($".{word}", StringComparison.Ordinal));
-        return [.. placeholders, .. keys];
+        List<(string Name, string Description)> found = [.. placeholders, .. keys];
+        var longer = ListKeys().Where(key => key.Path.StartsWith($"{word}_", StringComparison.Ordinal));
+        return found.Count == 0 ? [] : [.. found, .. longer.Where(key => key.Path.Split('.') is [_])];
     }
 
     /// <summary>Those whose last name has the word come first, and then those whose description has it.</summary>

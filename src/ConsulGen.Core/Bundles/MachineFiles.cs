@@ -66,7 +66,7 @@ public static class MachineFiles
                 $"{host.Name} has files in `{spellings[directory]}` and in `{directory}`. On Windows and macOS, those "
                     + "are one directory of the bundle.",
                 "Spell both the same, or rename one.",
-                shared: directory
+                cause: directory
             );
         }
 
@@ -187,7 +187,7 @@ public static class MachineFiles
                     $"The custom file `{file.Path}` conflicts with another file on {host.Name}, because the bundle "
                         + $"already has {reason}.",
                     "Use another `dest`.",
-                    shared: file.Path
+                    cause: file.Path
                 );
             }
 

@@ -12,22 +12,30 @@ public sealed record Finding(string Rule, Severity Severity, SourceSpan Span, st
     /// <summary>What its rule says that it is about. Reports add what its position shows.</summary>
     public Subject Subject { get; init; } = Subject.None;
 
+    /// <summary>The help for someone who has agents' files, and no inventory. Null if the help suits both.</summary>
+    public string? FileHelp { get; init; }
+
+    /// <summary>Which of its rule's conditions it reports. Valid within one run, and 0 for a reader.</summary>
+    public int Condition { get; init; }
+
     /// <summary>
-    /// Which of its rule's conditions it reports. It is only valid within one run, and null for a reader's finding.
+    /// The key or value that is wrong, such as <c>log_level</c>. If the rule names it, one finding stands for all with
+    /// its identity, whichever host or version their messages name.
     /// </summary>
     public string? Cause { get; init; }
 
-    /// <summary>
-    /// The part of the message that findings at the same position share, so that one of them is enough. Null if that is
-    /// the whole message.
-    /// </summary>
-    public string? Shared { get; init; }
+    /// <summary>Equal for findings that report the same mistake at the same position.</summary>
+    public FindingIdentity Identity => IdentifyAt($"{Span.Path}:{Span.Line}:{Span.Column}");
 
     /// <summary>Whether the text at its position is a key or value that a later Consul could know.</summary>
     public bool IsUnknownToConsul { get; init; }
 
     /// <summary>Whether it is shown even in the profiles in which its rule is off.</summary>
     public bool IsAlwaysOn { get; init; }
+
+    /// <summary>The identity for findings of different files or revisions, whose positions can't be compared.</summary>
+    /// <param name="place">What stands for the position, such as the keys that lead to it.</param>
+    public FindingIdentity IdentifyAt(string place) => new(Rule, Condition, Cause, Subject, place);
 
     /// <summary>Sorts by position, rule and message.</summary>
     public static int Compare(Finding a, Finding b)
@@ -38,6 +46,9 @@ public sealed record Finding(string Rule, Severity Severity, SourceSpan Span, st
         return order != 0 ? order : string.CompareOrdinal(a.Message, b.Message);
     }
 }
+
+/// <summary>Says whether two findings are the same. It has no words of a message, so rewording changes none.</summary>
+public readonly record struct FindingIdentity(string Rule, int Condition, string? Cause, Subject Subject, string Place);
 
 /// <summary>
 /// How serious a finding is, in ascending order, so that severities can be compared with a threshold.
@@ -84,8 +95,8 @@ public sealed class FindingBag
         string message,
         string? help = null,
         Fix? fix = null,
-        string? shared = null
-    ) => Add(new Finding(rule, Severity.Error, span, message, help) { Fix = fix, Shared = shared });
+        string? cause = null
+    ) => Add(new Finding(rule, Severity.Error, span, message, help) { Fix = fix, Cause = cause });
 
     /// <summary>Replaces each finding by what the function returns for it.</summary>
     public void Replace(Func<Finding, Finding> replace)

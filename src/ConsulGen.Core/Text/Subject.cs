@@ -12,6 +12,14 @@ public sealed record Subject
     public ImmutableArray<string> Hosts { get; init; } = [];
 
     public ImmutableArray<NamedObject> Objects { get; init; } = [];
+
+    public bool Equals(Subject? other) =>
+        other is not null
+        && Keys.SequenceEqual(other.Keys)
+        && Hosts.SequenceEqual(other.Hosts)
+        && Objects.SequenceEqual(other.Objects);
+
+    public override int GetHashCode() => HashCode.Combine(Hosts.FirstOrDefault(), Objects.FirstOrDefault());
 }
 
 /// <summary>Something other than a host that a finding names, such as the service <c>db</c>.</summary>

@@ -62,8 +62,18 @@ internal sealed class FoundFiles
                 found.AddBundledHost(file);
         }
 
+        found.ReportGroups();
         found.ReportUnreadFiles();
         return found;
+    }
+
+    private void ReportGroups()
+    {
+        var byHost = _read.Where(f => Path.GetExtension(f.Path) is ".conf" or ".ini").ToLookup(FindHost);
+        foreach (var launches in _launches.GroupBy(launch => FindHost(launch.Source)))
+            ProgramReader.ReportGroups(byHost[launches.Key], launches, _findings);
+
+        static string FindHost(SourceText file) => SplitHostAndName(file.Path).Host;
     }
 
     private void ReportUnreadFiles()

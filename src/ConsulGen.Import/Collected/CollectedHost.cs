@@ -150,7 +150,8 @@ public sealed class CollectedHost
             ? AgentCommand.Read(agent.Text("binary") ?? "", [.. flags], span, _findings)
             : null;
         var paths = Texts(agent["unit_files"]);
-        var launch = paths.Select(FindFile).OfType<SourceText>().ToImmutableArray() switch
+        var files = paths.Select(FindFile).OfType<SourceText>().ToImmutableArray();
+        var launch = files switch
         {
             [var file, ..] when agent.Text("manager") == "supervisor" => ProgramReader
                 .Read(file, ImportPath.ParentOf(paths[0]), _findings, unit, running)
@@ -158,6 +159,7 @@ public sealed class CollectedHost
             [var file, .. var dropIns] => UnitReader.Read(file, dropIns, null, FindFile, _findings, unit, running),
             _ => null,
         };
+        ProgramReader.ReportGroups(files, launch is null ? [] : [launch], _findings);
         if (launch is null)
             _findings.Add(
                 running is null ? ImportRules.Todo : ImportRules.NotCarriedOver,

@@ -46,7 +46,11 @@
               mapfile -t unit_files < <({ show FragmentPath; show DropInPaths; } | tr ' ' '\n' | grep '\.service')
               mapfile -t environment_files < <(show EnvironmentFiles)
           elif [[ $manager == supervisor ]]; then
-              mapfile -t unit_files < <(list_supervisor_files | xargs -d '\n' grep -lE "^\[program: *$unit *\]")
+              # The program's file comes first, and then that of its group.
+              mapfile -t unit_files < <({
+                  list_supervisor_files | xargs -d '\n' grep -lE "^\[program: *$unit *\]"
+                  list_supervisor_files | xargs -d '\n' grep -lE "^programs *[=:](.*[ ,])?$unit([ ,]|\$)"
+              } | awk '!seen[$0]++')
           fi
       }
 
@@ -103,7 +107,10 @@
           done
           manager=supervisor unit=$(tr '\0' '\n' <"/proc/$1/environ" | sed -n 's/^SUPERVISOR_GROUP_NAME=//p')
           if [[ $unit ]]; then
-              main=$(supervisorctl pid "$unit")
+              process=$(tr '\0' '\n' <"/proc/$1/environ" | sed -n 's/^SUPERVISOR_PROCESS_NAME=//p')
+              main=$(supervisorctl pid "$unit:$process")
+              # Only a program without a [group:NAME] has a group with its own name.
+              ! list_supervisor_files | xargs -d '\n' grep -qE "^\[group: *$unit *\]" || unit=$process
           else
               manager=systemd
               unit=$(sed -n '\,/user@,d; s,^\(0:\|.*:name=systemd\):.*/\(.*\)\.service$,\2,p' "/proc/$1/cgroup")

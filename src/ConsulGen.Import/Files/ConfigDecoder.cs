@@ -12,6 +12,9 @@ namespace ConsulGen.Import;
 /// <param name="version">Null to report only what all versions refuse.</param>
 internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, ConsulVersion? version = null)
 {
+    /// <summary>The cause of its findings about types, for which a lint rule can have better advice.</summary>
+    public const string WrongType = "type";
+
     /// <param name="prefix">The prefix of the map's keys in Consul's table.</param>
     public MapValue Decode(MapValue map, string prefix)
     {
@@ -169,7 +172,12 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
     private static ScalarValue EmptyText(Value written) => new(ScalarKind.String, "") { Origin = written.Origin };
 
     private void ReportWrongType(Value value, AgentKey key, string expected) =>
-        ReportForm(value.Span, $"`{key.Name}` has the wrong type: Consul expects {expected}.", null);
+        findings.Add(
+            ConfigText.FormRule,
+            value.Span,
+            $"`{key.Name}` has the wrong type: Consul expects {expected}.",
+            cause: WrongType
+        );
 
     private void ReportForm(SourceSpan span, string message, string? help) =>
         findings.Add(ConfigText.FormRule, span, message, help);

@@ -28,7 +28,6 @@ public sealed class AgentLinter
         "public-address-without-firewall",
         "remote-exec-without-token",
         "secret-in-bundle",
-        "server-can-lose-entries",
         "system-trust-store",
         "undeclared-service",
         "unused-secret",
@@ -60,12 +59,12 @@ public sealed class AgentLinter
     public static Compilation? Run(ImportResult import, Profile profile)
     {
         var findings = FindingBag.ForAgentFiles();
-        var all = import.Findings.Concat(ReadStrictly(import)).DistinctBy(f => (f.Span, f.Message)).ToList();
+        var all = import.Findings.Concat(ReadStrictly(import)).Distinct().ToList();
         foreach (var found in all)
             if (found.Rule is ConfigText.SyntaxRule or ConfigText.FormRule or ImportRules.IgnoredLine)
-                findings.Add(ConfigText.SyntaxRule, found.Span, found.Message, found.Help);
+                findings.Add(found with { Rule = ConfigText.SyntaxRule });
             else if (found.Rule is ImportRules.UnknownKey or ImportRules.DuplicateServiceId or Limits.Rule)
-                findings.Add(found.Rule, found.Span, found.Message, found.Help);
+                findings.Add(found);
         foreach (var found in import.Unresolved.Where(f => f.Rule == ImportRules.Todo))
             findings.Add(ConfigText.SyntaxRule, found.Span, found.Message, "Render the template, and lint the result.");
         if (import.Hosts == 0 && findings.Findings.Count == 0)
@@ -84,7 +83,10 @@ public sealed class AgentLinter
         if (!hosts.All(h => Address.IsIP(h.Address)))
             skipped = skipped.Union(AddressRules);
         if (import.Agents.Any(h => h.Consul["version"] is null))
-            skipped = skipped.Union(["known-bad-release", "unmaintained-release"]);
+            skipped = skipped.Union(["known-bad-release", "server-can-lose-entries", "unmaintained-release"]);
+        // The rules can't see a bundle's firewall, which decides who reaches the API.
+        if (hosts.All(HasFirewall))
+            skipped = skipped.Add("api-without-acl");
         var root = hosts.IsEmpty ? null : new AgentLinter(import).CreateInventory(hosts);
         return InventoryCompiler.CompileAgentFiles(root, import.Files, findings, Select, profile);
 
@@ -99,9 +101,12 @@ public sealed class AgentLinter
             return AgentFileFindings.Adapt(found.RemoveAll(IsExplained), hosts);
 
             bool IsExplained(Finding f) =>
-                f is { Rule: ConfigText.SyntaxRule, Help: null } && explained.Contains(f.Span);
+                f is { Rule: ConfigText.SyntaxRule, Cause: ConfigDecoder.WrongType } && explained.Contains(f.Span);
         }
     }
+
+    private static bool HasFirewall(ImportedHost host) =>
+        host.Found.Host?.ExtraUnits.Any(unit => unit.EndsWith("-firewall.service", StringComparison.Ordinal)) is true;
 
     /// <summary>
     /// Reports agents without a data directory. This needs the agent's command and all of its files, because a flag or
@@ -223,7 +228,8 @@ public sealed class AgentLinter
             ("consul", Convert(host.Consul, host.Span)),
             ("agent", Convert(agent, host.Span)),
             ("services", Convert(host.Services, host.Span)),
-            ("systemd", Convert(MapValue.Derived(("Service", ReadUnit(host))), host.Span))
+            ("systemd", Convert(MapValue.Derived(("Service", ReadUnit(host))), host.Span)),
+            ("supervisor", Convert(StopSignal.ReadOption(host), host.Span))
         );
     }
 

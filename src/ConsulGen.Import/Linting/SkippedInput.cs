@@ -36,7 +36,7 @@ public static class SkippedInput
         foreach (var line in directives.DistinctBy(line => line.Setting!.Value.Key))
             yield return (line.Span, $"No rule reads `{line.Setting!.Value.Key.Truncate()}` in this section.");
         if (launches.Find(launch => !launch.Supervisor.IsEmpty || !launch.Environment.IsEmpty) is { } program)
-            yield return (program.Span, "Of a supervisor program, rules read only `command` and `user`.");
+            yield return (program.Span, "Of a supervisor program, rules read only `command`, `user` and `stopsignal`.");
     }
 
     private static bool IsSkipped(IniLine line)

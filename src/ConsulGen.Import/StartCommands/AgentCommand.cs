@@ -49,6 +49,7 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
             if (i > 0 && words[i] == "agent" && IsConsul(words[i - 1]))
             {
                 ReportContainer(words[..i], span, findings);
+                ReportWrapper(words[..(i - 1)], span, findings);
                 // After a program with the prefix @, systemd expects the name of the process.
                 var isRenamed = i == 2 && words[0].TakeWhile(Prefixes.Contains).Contains('@');
                 return Read(words[isRenamed ? 0 : i - 1].TrimStart(Prefixes), words[(i + 1)..], span, findings);
@@ -72,6 +73,23 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
                 "This command starts a container. The inventory runs its agent directly on a machine.",
                 "Check the image's settings, and the container's ports and volumes."
             );
+    }
+
+    /// <summary>Reports a program that gives the agent variables or a priority, and then runs it.</summary>
+    /// <param name="words">The words of a command before the binary.</param>
+    private static void ReportWrapper(ImmutableArray<string> words, SourceSpan span, FindingBag findings)
+    {
+        var setsVariables = words.Any(word => word.Contains('=', StringComparison.Ordinal));
+        foreach (var name in words.Select(word => Path.GetFileName(word)).Distinct())
+            if (name is "chrt" or "ionice" or "nice" or "numactl" or "taskset" || (name == "env" && setsVariables))
+                findings.Add(
+                    ImportRules.LeftOut,
+                    span,
+                    $"The new unit starts the agent without `{name}` and its settings.",
+                    name == "env"
+                        ? "Write its variables below `environment`."
+                        : "Set the same below `systemd.Service`, with a directive such as `Nice` or `CPUAffinity`."
+                );
     }
 
     /// <summary>Looks at each command of a line such as <c>sleep 5; consul agent …</c>.</summary>

@@ -25,7 +25,6 @@ internal static class ProgramReader
         foreach (var (name, lines) in ListPrograms(file).Where(program => program.Name == (only ?? program.Name)))
             if (ReadCommand(name, lines, running, findings) is var (span, command))
                 launches.Add(AddOptions(new(span, name, command) { Directives = [.. lines] }, directory, findings));
-        ReportGroups(file, launches, findings);
         if (launches.Count > 0 || UnreadFiles.MentionsAgent(source.Text))
             ReportBroken(file, source, findings);
         return launches;
@@ -38,14 +37,19 @@ internal static class ProgramReader
         select (section.Key[Prefix.Length..].Trim(), section.ToList());
 
     /// <summary>A group is a part of a program's name in <c>supervisorctl</c>, which scripts can rely on.</summary>
-    private static void ReportGroups(IniFile file, List<Launch> launches, FindingBag findings)
+    /// <param name="files">The files of one host. A group needn't be in the file of its programs.</param>
+    public static void ReportGroups(IEnumerable<SourceText> files, IEnumerable<Launch> launches, FindingBag findings)
     {
-        foreach (var line in file.Directives)
+        var names = launches.Where(l => l.Consul.Text("service_manager") == "supervisor").Select(l => l.Name!).ToList();
+        if (names.Count == 0)
+            return;
+        var withGroups = files.Where(file => file.Text.Contains("[group:", StringComparison.Ordinal));
+        foreach (var line in withGroups.SelectMany(file => IniFile.ParseSupervisor(file).Directives))
         {
             if (line.Section.Split(':', 2) is not ["group", var group] || line.Setting is not ("programs", var list))
                 continue;
             var programs = list.Split(',', StringSplitOptions.TrimEntries);
-            foreach (var name in launches.Select(launch => launch.Name!).Intersect(programs))
+            foreach (var name in names.Intersect(programs))
                 findings.Add(
                     ImportRules.LeftOut,
                     line.Span,

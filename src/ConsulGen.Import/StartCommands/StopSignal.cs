@@ -1,3 +1,4 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Import;
@@ -9,6 +10,17 @@ namespace ConsulGen.Import;
 /// <remarks>command/agent/agent.go, all versions.</remarks>
 internal static class StopSignal
 {
+    /// <summary>The <c>stopsignal</c> of the host's supervisor program. Empty if it has none.</summary>
+    public static MapValue ReadOption(ImportedHost host) =>
+        host.Found.Launch?.Directives.LastOrDefault(line => line.Setting?.Key == "stopsignal") is { } option
+            ? MapValue.Derived(
+                ("stopsignal", new ScalarValue(ScalarKind.String, option.Setting!.Value.Value)
+                {
+                    Origin = new(option.Span),
+                })
+            )
+            : MapValue.Empty;
+
     /// <summary>Keeps SIGINT where it matters, and writes a to-do for signals that kill the agent.</summary>
     public static ImportedHost Keep(ImportedHost host, FindingBag findings)
     {

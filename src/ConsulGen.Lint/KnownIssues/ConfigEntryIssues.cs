@@ -31,7 +31,10 @@ internal static class ConfigEntryIssues
                 DefaultsToHttp(t)
                 && (HasEntry(t, "service-router", _ => true) || HasEntry(t, "service-splitter", _ => true)),
             workaround: "Set the protocol in `service-defaults` instead."
-        ),
+        )
+        {
+            Trigger = IssueTrigger.ProxyDefaultsChange,
+        },
         new(
             "1.16.0",
             "1.16.1",
@@ -74,7 +77,10 @@ internal static class ConfigEntryIssues
             affectsCluster: AssignsVirtualIps,
             workaround: "Run the servers with systemd, and without script checks and watches. Or run `consulgen "
                 + "status` after each start of a server."
-        ),
+        )
+        {
+            HasOwnRule = true,
+        },
     ];
 
     /// <summary>Entries that name no service get none: configEntryHasVirtualIP in agent/consul/state.</summary>

@@ -63,8 +63,14 @@ public sealed class KnownIssue(
     /// <summary>Whether the bug needs older clients, which every upgrade has while it upgrades the servers.</summary>
     public bool NeedsOlderClients { get; } = needsOlderClients;
 
-    /// <summary>Whether a reload makes the checks of the agent's services critical.</summary>
-    public bool ResetsChecksAtReload { get; init; }
+    /// <summary>The part of a deployment that sets it off. Null if it needs none, or if no plan can tell.</summary>
+    public IssueTrigger? Trigger { get; init; }
+
+    /// <summary>Whether a rule of its own reports it for managed hosts.</summary>
+    public bool HasOwnRule { get; init; }
+
+    /// <summary>Whether the rules for all known bugs must leave it out, so that it isn't reported twice.</summary>
+    public bool IsLeftToOwnRule(Agent agent) => HasOwnRule && agent.IsManaged;
 
     public bool IsIn(ConsulVersion version) => Since.Include(version) && FixedIn?.Include(version) is not true;
 
@@ -120,4 +126,16 @@ public sealed class KnownIssue(
             return $"Use Consul {to} or a later patch.";
         return $"Use Consul {to}, which doesn't have this bug.";
     }
+}
+
+public enum IssueTrigger
+{
+    /// <summary>A reload, which then makes the checks of the agent's services critical.</summary>
+    ReloadOfChecks,
+    Reload,
+    Restart,
+    ServiceRemoval,
+
+    /// <summary>A change of the existing <c>proxy-defaults</c> entry.</summary>
+    ProxyDefaultsChange,
 }

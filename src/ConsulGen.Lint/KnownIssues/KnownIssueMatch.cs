@@ -42,7 +42,8 @@ public sealed record KnownIssueMatch(KnownIssue Issue, SourceSpan Span, Agent Ag
             var place = PinnedVersion.SpanOf(agent);
             foreach (var issue in issues)
             {
-                if (matched.Contains((place, issue)) || !issue.AffectsAgent(agent, datacenter))
+                var isReported = matched.Contains((place, issue)) || issue.IsLeftToOwnRule(agent);
+                if (isReported || !issue.AffectsAgent(agent, datacenter))
                     continue;
                 matched.Add((place, issue));
                 yield return new KnownIssueMatch(issue, place, agent, datacenter);

@@ -16,7 +16,7 @@ internal static class ServiceIssues
         "CHANGELOG 1.7.9 and 1.8.5 (8747)"
     )
     {
-        ResetsChecksAtReload = true,
+        Trigger = IssueTrigger.ReloadOfChecks,
     };
 
     private static readonly KnownIssue Reload = new(
@@ -28,7 +28,7 @@ internal static class ServiceIssues
         "github.com/hashicorp/consul issue 7318 and pull request 7345; run with 1.1.0, 1.6.5 and 1.8.4"
     )
     {
-        ResetsChecksAtReload = true,
+        Trigger = IssueTrigger.ReloadOfChecks,
     };
 
     public static readonly ImmutableArray<KnownIssue> Rows =
@@ -60,7 +60,10 @@ internal static class ServiceIssues
             "Each reload starts all watches again, so their handlers run several times.",
             "CHANGELOG 1.2.0 (4179)",
             workaround: "Restart the agent instead of reloading it."
-        ),
+        )
+        {
+            Trigger = IssueTrigger.Reload,
+        },
         new(
             "1.1.0",
             "1.7.0",
@@ -89,7 +92,10 @@ internal static class ServiceIssues
                     .Checks.Any(c => DefinitionKeys.IsSet(c, "alias_service") && c["alias_node"] is null),
             "After a restart, an alias check can keep an old status and no longer follow its service.",
             "CHANGELOG 1.5.2 (5876)"
-        ),
+        )
+        {
+            Trigger = IssueTrigger.Restart,
+        },
         new(
             "1.2.3",
             "1.5.0",
@@ -113,7 +119,10 @@ internal static class ServiceIssues
             (a, _) => AgentDefinitions.FromAgent(a).Services is { Length: > 1 } services && services.Any(HasChecks),
             "If you remove a service, the agent also removes the checks of all other services.",
             "CHANGELOG 1.4.4 (5456); agent/agent.go, changed by 5012"
-        ),
+        )
+        {
+            Trigger = IssueTrigger.ServiceRemoval,
+        },
         ReloadWithCentralConfig,
         Reload,
         new(

@@ -21,17 +21,20 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
     /// position. The finding is then the warning of <see cref="NewerConsul"/>.</param>
     /// <param name="isAlwaysOn">See <see cref="Finding.IsAlwaysOn"/>.</param>
     /// <param name="objects">What it is about, if a risk can be about the same.</param>
-    /// <param name="cause">A name for <see cref="Finding.Cause"/>, if other code must know the condition.</param>
-    /// <param name="call">Tells the conditions without a name apart. Leave it out.</param>
+    /// <param name="cause">Name it if the message has the agent's version, because hosts with several versions can
+    /// share a line. See <see cref="Finding.Cause"/>.</param>
+    /// <param name="fileHelp">For agents' own files, if the help needs an inventory.</param>
+    /// <param name="call">Tells the rule's conditions apart. Leave it out.</param>
     public delegate void Report(
         SourceSpan span,
-        RuleMessage message,
+        string message,
         string help,
         Fix? fix = null,
         bool mayBeNew = false,
         bool isAlwaysOn = false,
         IEnumerable<NamedObject>? objects = null,
         string? cause = null,
+        string? fileHelp = null,
         [CallerLineNumber] int call = 0
     );
 
@@ -42,11 +45,11 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
     protected static Report OncePerPosition(Report report)
     {
         var reported = new HashSet<SourceSpan>();
-        return (span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, call) =>
+        return (span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, fileHelp, call) =>
         {
             var isFirst = reported.Add(span);
             if (isFirst)
-                report(span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, call);
+                report(span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, fileHelp, call);
         };
     }
 }

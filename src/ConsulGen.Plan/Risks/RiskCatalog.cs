@@ -50,6 +50,7 @@ public static class RiskCatalog
         new GrpcTlsChanged(),
         new KeyDeleted(),
         new KeyValueDamaged(),
+        new KnownBugTriggered(),
         new LoadBalancerMoved(),
         new LookupBroken(),
         new LookupDegraded(),

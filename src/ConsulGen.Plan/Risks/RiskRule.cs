@@ -110,7 +110,7 @@ public sealed record Risk(
     public string? Datacenter { get; init; }
 
     /// <summary>Which of its rule's conditions it reports. It is only valid within one run.</summary>
-    public int Cause { get; init; }
+    public int Condition { get; init; }
 
     public Finding ToFinding()
     {
@@ -118,6 +118,7 @@ public sealed record Risk(
         return new(Rule, Severity, Span, Message, Help)
         {
             Subject = new Subject { Hosts = Hosts, Objects = [.. place, .. Objects] },
+            Condition = Condition,
         };
     }
 

@@ -5,7 +5,7 @@ namespace ConsulGen.Plan;
 
 /// <summary>
 /// Settles which findings the old inventory has too, also if it suppresses them. Two findings are the same if they
-/// have one rule, cause and subject. A subject stays the same if its key moves to another level, or if it is renamed.
+/// have one identity at the same keys. A finding stays the same if its key moves to another level, or if it is renamed.
 /// </summary>
 /// <param name="old">Null for a first start.</param>
 internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory next, TopologyChange change)
@@ -37,23 +37,22 @@ internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory nex
         if (before.Count == 0)
             return asked;
 
-        RemovePairs(before, after, one => (one.Kind, Join(one.Keys), one.Name));
+        RemovePairs(before, after, one => one.Finding.IdentifyAt(Join([.. one.Keys ?? [], one.Name])));
         var candidates = before.ToLookup(one => one.Kind);
         after.RemoveAll(one => HasMoved(one, candidates[one.Kind]));
         // If no setting has changed, the author has only written the same inventory in another way.
         if (after.Count > 0 && change.Differences.IsEmpty)
             RemovePairs(before, after, one => one.Finding.Rule);
-        var places = after.Select(one => Identify(one.Finding)).ToHashSet();
-        return asked.FindAll(finding => places.Contains(Identify(finding)));
+        var added = after.Select(one => one.Finding.Identity).ToHashSet();
+        return asked.FindAll(finding => added.Contains(finding.Identity));
     }
-
-    /// <summary>A lowered finding is both visible and suppressed, with two severities.</summary>
-    private static Finding Identify(Finding finding) => new(finding.Rule, default, finding.Span, finding.Message);
 
     private static List<Located> Locate(Compilation inventory, FindingSubjects subjects, HashSet<string> rules)
     {
-        var findings = inventory.Findings.Concat(inventory.Suppressed).Where(finding => rules.Contains(finding.Rule));
-        return [.. findings.DistinctBy(Identify).Select(finding => new Located(finding, subjects))];
+        // A lowered finding is both visible and suppressed.
+        var hidden = inventory.Suppressed.ExceptBy(inventory.Findings.Select(f => f.Identity), f => f.Identity);
+        var findings = inventory.Findings.Concat(hidden).Where(finding => rules.Contains(finding.Rule));
+        return [.. findings.Select(finding => new Located(finding, subjects))];
     }
 
     /// <summary>Each old finding stands for one new finding with an equal key.</summary>
@@ -99,6 +98,10 @@ internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory nex
         // Consul has renamed many keys, such as `ca_file` to `tls.defaults.ca_file`.
         if (earlier is ["agent", ..] && later is ["agent", ..] && RenamesAgentKeys)
             return true;
+        // A mapping without braces has the position of its first key.
+        var (braced, other) = before.IsAtBrace ? (earlier, later) : (later, earlier);
+        if (before.IsAtBrace != after.IsAtBrace && braced.SequenceEqual(other.SkipLast(1)))
+            return true;
         return earlier.Length == later.Length
             && earlier.Zip(later).All(keys => IsSameName(keys.First, keys.Second))
             && IsSameName(before.Name, after.Name);
@@ -125,7 +128,7 @@ internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory nex
     {
         public Finding Finding => finding;
 
-        public (string Rule, string? Cause) Kind => (finding.Rule, finding.Cause);
+        public (string Rule, int Condition) Kind => (finding.Rule, finding.Condition);
 
         /// <summary>Null in a file other than the inventory's, such as a list of hosts.</summary>
         public ImmutableArray<string>? Keys { get; } = subjects.FindKeys(finding.Span);
@@ -144,6 +147,8 @@ internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory nex
                 return text is [var first, ..] && char.IsLetter(first) && text != Keys?.LastOrDefault() ? text : "";
             }
         }
+
+        public bool IsAtBrace => (finding.Span with { Length = 1 }).Text == "{";
 
         public List<Host> Hosts => field ??= [.. subjects.FindHosts(finding)];
     }

@@ -248,6 +248,30 @@ public sealed class PlanBaseTests : IDisposable
         Consulgen(0, "build", "prod.yml", "--check");
     }
 
+    [ConditionalFact("git")]
+    public void committed_secrets_of_removed_hosts_pass_the_gate_because_they_stay_until_the_deployment()
+    {
+        const string Secured = "tls: true\nacl: true\n" + Hosts;
+        _repository.Write("prod.yml", Secured);
+        Consulgen(0, "prepare", "prod.yml", "--new-cluster");
+        Commit();
+        Git("add", "--force", "secrets/prod/index.json");
+        _repository.Write("prod.yml", Secured.Replace("1:3", "1:1", StringComparison.Ordinal));
+
+        Consulgen(1, "build", "prod.yml", "--check");
+        Consulgen(0, "build", "prod.yml");
+        Consulgen(0, "build", "prod.yml", "--check");
+        Consulgen(0, "prepare", "prod.yml");
+        Assert.Contains("s3.pem", File.ReadAllText(_repository["secrets/prod/index.json"]), StringComparison.Ordinal);
+        Consulgen(0, "secrets", "prod.yml", "--drop-previous", "unused");
+        Consulgen(0, "build", "prod.yml", "--check");
+
+        // Now the hosts can't come back without new secrets.
+        _repository.Write("prod.yml", Secured);
+        Consulgen(0, "build", "prod.yml");
+        Consulgen(1, "build", "prod.yml", "--check");
+    }
+
     /// <summary>The branch trunk upgrades Consul, and the current branch changes a setting.</summary>
     private void CreateBranchBehindTrunk()
     {

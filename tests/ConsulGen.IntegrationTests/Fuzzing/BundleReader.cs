@@ -6,7 +6,10 @@ internal static class BundleReader
     /// <summary>The number of files for each run of a script, which has a time limit.</summary>
     private const int Batch = 50;
 
-    /// <summary>Few random inventories avoid these errors, and no reader of a file minds them.</summary>
+    /// <summary>
+    /// Few random inventories avoid these errors, and no reader of a file minds them. Users can ignore each of them, so
+    /// their bundles must be readable too.
+    /// </summary>
     private static readonly string[] HarmlessErrors =
     [
         "acl-undecided",
@@ -64,6 +67,7 @@ internal static class BundleReader
     /// refused.</param>
     public static void Read(string file, string script, string version = "", string key = "")
     {
+        Assert.All(HarmlessErrors, rule => Assert.True(RuleCatalog.All[rule].IsConfigurable, rule));
         var (failed, read) = (new List<string>(), 0);
         // Some files are rare, so the search for the first one takes longer. A hundred of a kind are enough.
         bool HasSeeds(int seed, int found) => seed - Fuzz.First < (found == 0 ? 50 : 4) * Fuzz.Count;

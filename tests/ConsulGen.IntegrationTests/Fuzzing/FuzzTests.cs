@@ -100,7 +100,7 @@ public sealed class FuzzTests
         [
             .. compilation
                 .Findings.Where(f => f.Severity == Severity.Error)
-                .Select(f => f.Rule + ": " + (f.Shared ?? f.Message)),
+                .Select(f => $"{f.Rule} {f.Condition}: {f.Cause ?? f.Message}"),
         ];
 
     /// <summary>

@@ -30,6 +30,8 @@ public sealed class ImportSurroundingsTests : IDisposable
     [Theory]
     [InlineData(Unit, "KillSignal=SIGKILL", "SIGTERM instead of SIGKILL")]
     [InlineData(Unit, "ExecStart=\nExecStart=consul agent -config-dir=/etc/consul.d", "path of the Consul binary")]
+    [InlineData(Unit, "ExecStart=\nExecStart=/usr/bin/env GOMAXPROCS=2 " + Start, "without `env`")]
+    [InlineData(Unit, "ExecStart=\nExecStart=/usr/bin/nice -n -5 " + Start, "without `nice`")]
     [InlineData(Program, "[group:discovery]\nprograms=dns, consul", "from `discovery:consul` to `consul`")]
     public void what_the_inventory_lacks_is_a_todo(string path, string line, string todo)
     {
@@ -48,6 +50,27 @@ public sealed class ImportSurroundingsTests : IDisposable
     [InlineData("/usr/local/src/ash/etc/consul.d", "/usr/local/src/ash", "/etc/consul.d")]
     public void a_host_is_the_directory_above_those_of_the_system(string directory, string host, string? onHost) =>
         Assert.Equal(new ImportPath(host, onHost), ImportPath.FromPath(directory));
+
+    [Theory]
+    [InlineData("etc/supervisor/conf.d/groups.conf")]
+    [InlineData("etc/supervisor/supervisord.conf")]
+    public void a_group_in_another_file_is_a_todo(string path)
+    {
+        WriteServer(Program, "", "");
+        _scratch.Write($"old/s1/{path}", "[group:discovery]\nprograms=consul\n");
+
+        Assert.Matches("# consulgen:todo .*from `discovery:consul` to `consul`", Import());
+    }
+
+    [Theory]
+    [InlineData("stopsignal=KILL", "override-impairs-agent")]
+    [InlineData("stopsignal=INT", "leave-on-terminate-server")]
+    public void lint_reads_the_stop_signal_of_supervisor(string option, string rule)
+    {
+        WriteServer(Program, option, "skip_leave_on_interrupt = false");
+
+        Assert.Contains(rule, Lint().Out, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void lint_reports_no_setting_of_systemd_for_supervisor()

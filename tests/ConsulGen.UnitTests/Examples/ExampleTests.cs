@@ -5,6 +5,67 @@ public class ExampleTests
 {
     public static TheoryData<string> Names => [.. Repository.Inventories];
 
+    public static TheoryData<string> Bundles => [.. BundleNames];
+
+    public static TheoryData<string> BundlesWithHosts =>
+        [.. BundleNames.Where(name => Directory.Exists(Repository.PathOf($"output/{name}/hosts")))];
+
+    private static IEnumerable<string> BundleNames =>
+        Directory.GetDirectories(Repository.PathOf("output")).Select(directory => Path.GetFileName(directory));
+
+    [Theory]
+    [MemberData(nameof(Bundles))]
+    public void no_bundle_is_without_its_inventory(string name)
+    {
+        var context = new CliContext(TextReader.Null, TextWriter.Null, TextWriter.Null);
+
+        var inventories = new InventoryLoader([FindInventory(name)], Profile.Default, context).LoadAll();
+
+        Assert.Contains(name, inventories.Select(inventory => inventory.Name));
+    }
+
+    [Theory]
+    [MemberData(nameof(BundlesWithHosts))]
+    public void the_files_of_a_bundle_have_no_warning_that_its_inventory_lacks(string name)
+    {
+        var files = Tool.Run("lint", Repository.PathOf($"output/{name}/hosts"), "--fail-on", "warning");
+
+        Assert.True(files.ExitCode < 2, files.Error);
+        Assert.Empty(ListWarnings(files).Except(ListWarnings(Tool.Run("lint", FindInventory(name)))));
+
+        static IEnumerable<string> ListWarnings(ProgramResult result) =>
+            Regex.Matches(result.Out, @": (warning|error) [a-z-]+:").Select(match => match.Value);
+    }
+
+    [Fact]
+    public void the_files_of_a_bundle_keep_the_warnings_that_no_inventory_ignores()
+    {
+        using var scratch = new ScratchDirectory();
+        var yaml = File.ReadAllText(Repository.PathOf("inventories/two-agents.yml"));
+        var inventory = scratch.Write("inventories/two-agents.yml", yaml);
+        Assert.Equal(0, Tool.Run("build", inventory, "-o", scratch["output"]).ExitCode);
+        scratch.Write("inventories/two-agents.yml", yaml.Replace("single-server:", "#", StringComparison.Ordinal));
+
+        Assert.Equal((true, false), Lint());
+        File.Delete(inventory);
+        Assert.Equal((true, true), Lint());
+
+        (bool, bool) Lint()
+        {
+            var report = Tool.Run("lint", scratch["output/two-agents/hosts/dc1"]).Out;
+            return (Has("single-server"), Has("data-in-temporary-directory"));
+
+            bool Has(string rule) => report.Contains($"warning {rule}", StringComparison.Ordinal);
+        }
+    }
+
+    /// <summary>The environments are built from their own directory, so their manifests name only a file.</summary>
+    private static string FindInventory(string bundle)
+    {
+        var path = Assert.Single(EarlierBuilds.ReadHeaders(Repository.PathOf($"output/{bundle}"))).Inventory!;
+        return Repository.PathOf(path.Split('/') is [_] ? $"inventories/environments/{path}" : path);
+    }
+
     [Theory]
     [MemberData(nameof(Names))]
     public void lints_clean(string name) =>

@@ -27,6 +27,17 @@ public sealed class KnownIssueTests
             Assert.All(has.Split(' '), version => Assert.DoesNotContain(Affecting(version, near), f => IsOf(text, f)));
     }
 
+    [Theory]
+    [InlineData("agent: { enable_script_checks: true }", "server-can-lose-entries")]
+    [InlineData("managed: false", "known-bad-release")]
+    public void a_bug_with_a_rule_of_its_own_is_reported_once(string keys, string rule)
+    {
+        var findings = Compile("2.1.1", keys + ", config_entries: [{ kind: service-defaults, name: a }]").Findings;
+
+        string[] rules = ["server-can-lose-entries", "known-bad-release"];
+        Assert.Equal(rule, Assert.Single(findings, finding => rules.Contains(finding.Rule)).Rule);
+    }
+
     [Fact]
     public void every_known_bug_has_a_row() =>
         Assert.All(KnownIssue.All, f =>

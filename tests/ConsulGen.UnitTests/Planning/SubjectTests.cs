@@ -1,3 +1,5 @@
+using static ConsulGen.Tests.Planning.HashedWording;
+
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>A plan knows findings by their rules and subjects, and never by their words.</summary>
@@ -53,18 +55,45 @@ public sealed class SubjectTests
     }
 
     [Fact]
+    public void an_ignored_finding_is_not_new_if_its_mapping_loses_its_braces()
+    {
+        const string Commands = "start: [sv, start, consul], stop: [sv, stop, consul], pid: [cat, /run/consul.pid]";
+        var old = "lint: { ignore: { server-can-lose-entries: runit } }\nagent: { connect: { enabled: true } }\n"
+            + Write("", "", "");
+        var block = Commands.Replace("], ", "]\n    ", StringComparison.Ordinal);
+
+        var plan = RiskPage.Plan(
+            Manage($"{{ {Commands} }}"),
+            Manage($"\n    {block}") + "\n        w3: { address: 10.0.1.3 }"
+        );
+
+        Assert.Equal(Verdict.Safe, plan.Verdict);
+
+        string Manage(string commands) =>
+            old.Replace(
+                " { version: 2.1.1 }",
+                $"\n  version: 2.1.1\n  install: external\n  binary: /usr/bin/consul\n  service_manager: {commands}",
+                StringComparison.Ordinal
+            );
+    }
+
+    [Fact]
+    public void a_line_has_one_finding_for_all_versions_and_one_for_each_value()
+    {
+        const string Level = "agent: { log_level: \"${vars.level}\" }";
+        const string Older = "consul: { version: 1.22.7 }\n          ";
+        const string Loud = "vars: { level: loud }";
+
+        Assert.Equal(1, Count(Write(Level, Older + Loud, Loud)));
+        Assert.Equal(2, Count(Write(Level, Older + Loud, "vars: { level: noisy }")));
+
+        static int Count(string yaml) => Inputs.Compile(yaml).Findings.Count(f => f.Rule == "unknown-log-level");
+    }
+
+    [Fact]
     public void no_verdict_and_no_reported_rule_depends_on_wording()
     {
-        // On the page of a lint rule, the change from the good example to the bad one adds its warning.
-        var lintPages = RuleCatalog.All.Values.Where(rule => rule is LintRule { Severity: Severity.Warning });
-        (string Old, string New)[] changes =
-        [
-            .. VerdictCase.All.Values.Select(change => (change.Old, change.New)),
-            .. RiskCatalog.All.Keys.Select(RiskPage.Of).Select(page => (page.Old, page.New)),
-            .. lintPages.Select(rule => RulePage.Of(rule.Name)).Select(page => (page.Good, page.Bad)),
-        ];
-
-        Assert.All(changes, change =>
+        Assert.All(ListChanges(), change =>
         {
             var (old, next) = (RiskPage.Compile("old.yml", change.Old), RiskPage.Compile("new.yml", change.New));
             if (old is not CompiledInventory before || next is not CompiledInventory after)
@@ -88,20 +117,6 @@ public sealed class SubjectTests
         var rules = PlanText.Findings(plan).Select(shown => shown.Finding.Rule).Order(StringComparer.Ordinal);
         return $"{plan.Verdict} {plan.HighestSeverity} {plan.Unchecked.Length} {string.Join(' ', rules)}";
     }
-
-    private static CompiledInventory Hash(CompiledInventory inventory) =>
-        inventory with
-        {
-            Findings = [.. inventory.Findings.Select(Hash)],
-            Suppressed = [.. inventory.Suppressed.Select(Hash)],
-        };
-
-    private static Finding Hash(Finding finding) =>
-        finding with { Message = Hash(finding.Message), Help = Hash(finding.Help ?? ""), Shared = null };
-
-    private static Risk Hash(Risk risk) => risk with { Message = Hash(risk.Message), Help = Hash(risk.Help) };
-
-    private static string Hash(string text) => Content.HashOf(Encoding.UTF8.GetBytes(text));
 
     private static string Write(string group, string first, string second) =>
         $$"""

@@ -40,8 +40,7 @@ internal static class GateComment
         var limit = Math.Max(MinSectionBytes, FindSectionLimit(sections, MaxBytes - CountBytes(verdicts)));
         return Shorten(verdicts + string.Concat(sections.Select(section => Shorten(section, limit))), MaxBytes);
 
-        bool IsInHeading(InventoryResult inventory) =>
-            title.Contains(inventory.Heading.Split(": ", 2)[^1].TrimEnd('.'), StringComparison.Ordinal);
+        bool IsInHeading(InventoryResult inventory) => title == result.Heading && result.IsInHeading(inventory);
 
         string FormatSection(InventoryResult inventory) =>
             FormatDetails(inventory, shown);

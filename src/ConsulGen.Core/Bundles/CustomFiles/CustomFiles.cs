@@ -135,7 +135,7 @@ public sealed class CustomFiles
             source is null ? file.Source.Span : problem.SpanIn(source),
             host is null ? problem.Message : $"{problem.Message.TrimEnd('.')} on {host.Name}.",
             problem.Help,
-            shared: problem.Message
+            cause: problem.Offset.ToString(CultureInfo.InvariantCulture)
         );
     }
 }

@@ -99,7 +99,8 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         (
             "consul_labels",
             "sd_configs",
-            "ConsulGen writes the discovery. Move its `services` and `tags` to the job, and remove the rest."
+            "ConsulGen writes the discovery. Move its `services`, `tags`, `refresh_interval` and `allow_stale` to the "
+                + "job, and remove the rest."
         ),
     ];
 
@@ -160,6 +161,7 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             "port" or "ports" or "http_port" or "https_port" or "listen" =>
                 "The web UI uses the port of the HTTP API. Write `agent: { ports: { https: … } }`, or `http` without "
                     + "TLS. For a port of its own, add a `site` with `listen`.",
+            "enabled" or "enable" => "Remove it. `ui: true` turns the web UI on, and so does a block below `ui`.",
             "address" or "addr" or "bind" or "bind_addr" =>
                 "The web UI uses the address of the HTTP API. Write `agent: { client_addr: … }`.",
             _ => null,

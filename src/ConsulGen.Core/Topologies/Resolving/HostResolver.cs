@@ -420,7 +420,7 @@ internal sealed class HostResolver
             expanded.Span,
             $"`{text.Truncate()}` is not an IP address or DNS name.",
             SuggestAddress(key, text),
-            shared: key
+            cause: key
         );
         return "";
     }

@@ -57,7 +57,8 @@ internal sealed class AclNotEnabled : LintRule
             $"{string.Join(", ", settings.Select(s => $"`{s.Key}`"))} {(settings.Count == 1 ? "has" : "have")} "
                 + $"no effect without `acl.enabled`. {DescribeAccess(agent, datacenter)}",
             "Set `acl.enabled: true`. For a running cluster, `consulgen transition acl old.yml new.yml` splits "
-                + "this change into safe steps. If you don't want ACLs, set `acl.enabled: false`."
+                + "this change into safe steps. If you don't want ACLs, set `acl.enabled: false`.",
+            fileHelp: "Set `acl.enabled: true`. If you don't want ACLs, set `acl.enabled: false`."
         );
     }
 
@@ -103,7 +104,8 @@ internal sealed class AclNotEnabled : LintRule
             SpanOfSwitch(client),
             $"{consequence}, because ACLs are off on the servers in {datacenter.Name}. "
                 + DescribeAccess(client, datacenter),
-            "Move these settings to the datacenter's `agent` section, so that servers get them too."
+            "Move these settings to the datacenter's `agent` section, so that servers get them too.",
+            fileHelp: "Turn on ACLs on the servers too."
         );
     }
 }

@@ -19,8 +19,9 @@ internal sealed class AgentTokenMissing : DatacenterRule
             first.SpanOf(first.Config.At("acl", "enabled")),
             $"No agent token is set for {HostList.Summarize(withoutToken)}. Servers in {datacenter.Name} reject node "
                 + $"updates without it, so addresses and health checks are missing in the catalog.",
-            $"Create a token with `node:write`. Set `{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}`, and "
-                + $"add `agent_token: {{ env: AGENT_TOKEN }}` to `secrets`."
+            $"Create a token with `node:write`. Set `agent.{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}`, and "
+                + $"add `agent_token: {{ env: AGENT_TOKEN }}` to `secrets`.",
+            fileHelp: $"Create a token with `node:write`, and set it as `{first.Acl.KeyOf("agent")}`."
         );
     }
 

@@ -25,7 +25,9 @@ internal sealed class AgentWithoutAcl : DatacenterRule
                 + $"are not configured on {(withoutAcls.Count == 1 ? "this host" : "these hosts")}.",
             $"Set `{EnablingSetting(first, datacenter)}`{policy} and "
                 + $"`{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}` in the datacenter's `agent` section. "
-                + $"Define `agent_token` in `secrets`."
+                + $"Define `agent_token` in `secrets`.",
+            fileHelp: "Give these agents the servers' `acl.enabled` and `acl.default_policy`. If that denies, give "
+                + "each a token."
         );
     }
 
@@ -54,7 +56,9 @@ internal sealed class AgentWithoutAcl : DatacenterRule
                 + $"`consul acl` and the web UI answer "
                 + $"\"ACL support disabled\".",
             $"Set `{EnablingSetting(first, datacenter)}` in the datacenter's `agent` section. This turns on ACLs for "
-                + $"its clients too."
+                + $"its clients too.",
+            fileHelp: "Give these agents the servers' `acl.enabled` and `acl.default_policy`. If that denies, give "
+                + "each a token."
         );
     }
 }

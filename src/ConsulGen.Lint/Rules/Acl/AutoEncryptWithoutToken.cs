@@ -21,10 +21,11 @@ internal sealed class AutoEncryptWithoutToken : DatacenterRule
             $"No ACL token is set for {HostList.Summarize(withoutToken)}, so servers in {datacenter.Name} don't issue "
                 + $"`auto_encrypt` certificates. A new client hangs at its first start.",
             client.Acl.IsOn
-                ? "Set `acl.tokens.agent: { secret: agent_token }`, and define `agent_token` in `secrets`. Or "
+                ? "Set `agent.acl.tokens.agent: { secret: agent_token }`, and define `agent_token` in `secrets`. Or "
                     + "let ConsulGen create a token for each agent: remove `acl.tokens: null`."
-                : "Set `acl.enabled: true` and `acl.tokens.agent: { secret: agent_token }`. Define "
-                    + "`agent_token` in `secrets`."
+                : "Set `agent.acl.enabled: true` and `agent.acl.tokens.agent: { secret: agent_token }`. Define "
+                    + "`agent_token` in `secrets`.",
+            fileHelp: "Set `acl.tokens.agent` to a token with `node:write` for this node."
         );
     }
 }

@@ -19,7 +19,9 @@ internal sealed class DefaultTokenExposed : LintRule
                     + $"token. Consul {paths.First().Agent.Version} needs a default token to answer DNS queries, and "
                     + $"also uses it for the API.",
                 "If these agents answer no DNS queries, set `agent.ports.dns: -1` on them. Otherwise, upgrade to "
-                    + "Consul 1.17, or add `default-token-exposed: \"your reason\"` to `lint.ignore`."
+                    + "Consul 1.17, or add `default-token-exposed: \"your reason\"` to `lint.ignore`.",
+                fileHelp: "If these agents answer no DNS queries, set `ports.dns: -1` on them. Otherwise, upgrade to "
+                    + "Consul 1.17."
             );
     }
 }

@@ -26,7 +26,7 @@ internal sealed class DefaultTokenIsManagement : LintRule
                 agent.SpanOf(agent.Acl.DefaultToken),
                 $"The default token of {HostList.Summarize(exposed)} is the management token. Requests without a "
                     + $"token use it, so anyone who can reach the API has full access.",
-                $"Set `{agent.Acl.KeyOf("default")}` to a token that allows only what the local services need."
+                $"Set `agent.{agent.Acl.KeyOf("default")}` to a token that allows only what the local services need."
             );
         }
     }

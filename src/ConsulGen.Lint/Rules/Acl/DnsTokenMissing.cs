@@ -37,10 +37,12 @@ internal sealed class DnsTokenMissing : LintRule
             $"Agents in {datacenter.Name} have no ACL token for DNS. All DNS lookups return NXDOMAIN, unless the "
                 + $"anonymous token can read nodes and services.",
             server.Acl.DnsTokenKey is { } key
-                ? $"Create a token that can read all nodes and services. Set `{key}: {{ secret: dns_token }}`, and "
-                    + $"add `dns_token: {{ env: DNS_TOKEN }}` to `secrets`."
-                : $"Let the anonymous token read all nodes and services. Or set `{server.Acl.KeyOf("default")}` "
-                    + $"to a token with only these rights."
+                ? $"Create a token that can read all nodes and services. Set `agent.{key}: {{ secret: dns_token }}`, "
+                    + $"and add `dns_token: {{ env: DNS_TOKEN }}` to `secrets`."
+                : $"Let the anonymous token read all nodes and services. Or set `agent.{server.Acl.KeyOf("default")}` "
+                    + $"to a token with only these rights.",
+            fileHelp: $"Create a token that can read all nodes and services, and set it as "
+                + $"`{server.Acl.DnsTokenKey ?? server.Acl.KeyOf("default")}`."
         );
     }
 

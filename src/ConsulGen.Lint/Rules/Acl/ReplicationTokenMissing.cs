@@ -25,8 +25,11 @@ internal sealed class ReplicationTokenMissing : DatacenterRule
                 + $"no token to copy ACLs from "
                 + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check tokens.",
             $"Create a token with `acl:write` and `operator:write` that can read all services and intentions. "
-                + $"Set `{first.Acl.KeyOf("replication")}: {{ secret: replication_token }}`, and add "
+                + $"Set `agent.{first.Acl.KeyOf("replication")}: {{ secret: replication_token }}`, and add "
                 + $"`replication_token: {{ env: REPLICATION_TOKEN }}` to `secrets`."
+                + (needsReplicationKey ? " Also set `agent.acl.enable_token_replication: true`." : ""),
+            fileHelp: "Create a token with `acl:write` and `operator:write` that can read all services and "
+                + $"intentions. Set it as `{first.Acl.KeyOf("replication")}`."
                 + (needsReplicationKey ? " Also set `acl.enable_token_replication: true`." : "")
         );
     }

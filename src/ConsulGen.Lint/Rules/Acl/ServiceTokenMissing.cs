@@ -61,8 +61,10 @@ internal sealed class ServiceTokenMissing : LintRule
             $"Servers in {datacenter.Name} reject the registration of {(areServices ? "" : "checks ")}{names} on "
                 + $"{HostList.Summarize([.. affected])}, because the ACL token is missing.",
             $"Create a token with `{(areServices ? "service" : "node")}:write`. Set "
-                + $"`{agent.Acl.KeyOf(TokenKey(agent))}: {{ secret: service_token }}`, and add "
-                + $"`service_token: {{ env: SERVICE_TOKEN }}` to `secrets`."
+                + $"`agent.{agent.Acl.KeyOf(TokenKey(agent))}: {{ secret: service_token }}`, and add "
+                + $"`service_token: {{ env: SERVICE_TOKEN }}` to `secrets`.",
+            fileHelp: $"Create a token with `{(areServices ? "service" : "node")}:write`, and set it as "
+                + $"`{agent.Acl.KeyOf(TokenKey(agent))}`."
         );
 
         static bool HasNoToken(MapValue definition) => !DefinitionKeys.IsSet(definition, "token");
@@ -89,7 +91,8 @@ internal sealed class ServiceTokenMissing : LintRule
                         service.Span.SpanOr(defined.Agent),
                         $"The proxy of {DefinitionKeys.Describe(service)} gets no configuration, because its "
                             + $"definition has no token.",
-                        "Set the service's `token`, or use `acl` at the top of the inventory, which does that."
+                        "Set the service's `token`, or use `acl` at the top of the inventory, which does that.",
+                        fileHelp: "Set the service's `token`."
                     );
     }
 

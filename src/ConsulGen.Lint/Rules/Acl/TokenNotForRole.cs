@@ -22,7 +22,8 @@ internal sealed class TokenNotForRole : LintRule
                     client.SpanOf(token),
                     "Clients get this token, although only servers use it. Anyone who can read the files of one client "
                         + "gets it too.",
-                    "Move this key to `servers.agent`."
+                    "Move this key to `servers.agent`.",
+                    fileHelp: FileHelps.MoveToRole
                 );
             // Look for the management token in all other values. The default token is left out, because the rule
             // default-token-is-management reports it.
@@ -36,7 +37,8 @@ internal sealed class TokenNotForRole : LintRule
                         client.SpanOf(value),
                         "Clients get the management token here. " + Consequence,
                         "Use a token that allows only what this key needs. ConsulGen creates one for each agent if you "
-                            + "set `acl: true` and no agent token."
+                            + "set `acl: true` and no agent token.",
+                        fileHelp: "Use a token that allows only what this key needs."
                     );
         }
 

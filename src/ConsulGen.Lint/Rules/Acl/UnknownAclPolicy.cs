@@ -37,7 +37,8 @@ internal sealed class UnknownAclPolicy : AgentRule
                 : $"Consul {agent.Version} refuses to start, because it doesn't support `{key}: "
                     + $"{word.Text.Truncate()}`.",
             $"Use one of {string.Join(", ", known.Select(k => $"`{k}`"))}.",
-            meant is null ? null : Fix.Word(word.Span, word.Text, meant)
+            meant is null ? null : Fix.Word(word.Span, word.Text, meant),
+            cause: word.Text
         );
     }
 }

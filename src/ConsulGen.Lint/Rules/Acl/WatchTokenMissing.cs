@@ -20,7 +20,9 @@ internal sealed class WatchTokenMissing : DatacenterRule
                             $"This `{(watch.Type ?? "").Truncate()}` watch has no ACL token. "
                                 + $"Its handler {DescribeEffect(watch)}, unless the anonymous token can read the data.",
                             "Create a token that can read the watched data. Add `token: { secret: watch_token }` "
-                                + "to the watch, and `watch_token: { env: WATCH_TOKEN }` to `secrets`."
+                                + "to the watch, and `watch_token: { env: WATCH_TOKEN }` to `secrets`.",
+                            fileHelp: "Create a token that can read the watched data, and set it as the watch's "
+                                + "`token`."
                         );
 
         // The agent answers for its own services, and the servers answer for everything else.

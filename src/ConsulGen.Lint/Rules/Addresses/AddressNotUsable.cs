@@ -42,7 +42,12 @@ internal sealed class AddressNotUsable : LintRule
                 if (meansDefault)
                     continue;
                 if (FindSingleProblem(value.Text, advertised, family) is { } problem && IsKnown(key, agent.Version))
-                    report(agent.SpanOf(value), $"`{key}` {problem.Message}", problem.Help);
+                    report(
+                        agent.SpanOf(value),
+                        $"`{key}` {problem.Message}",
+                        problem.Help,
+                        fileHelp: Address.IsAny(value.Text) ? FileHelps.UseOwnAddress : null
+                    );
             }
 
             CheckList(agent, "client_addr", agent.Config["client_addr"], allowsSockets: false, report);

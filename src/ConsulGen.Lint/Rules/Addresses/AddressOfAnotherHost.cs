@@ -50,7 +50,8 @@ internal sealed class AddressOfAnotherHost : LintRule
             report(
                 agent.SpanOf(value),
                 $"`{key}` is {address} on {agent.Name}, but this address belongs to {owner.Name}. {consequence}",
-                $"Write `\"${{address}}\"`, which ConsulGen replaces with each host's own address. Or remove `{key}`."
+                $"Write `\"${{address}}\"`, which ConsulGen replaces with each host's own address. Or remove `{key}`.",
+                fileHelp: FileHelps.UseOwnAddress
             );
         }
     }
@@ -79,7 +80,8 @@ internal sealed class AddressOfAnotherHost : LintRule
                     + $"of them, and mark the rest as failed.",
                 port == "serf_wan"
                     ? "Give each server its own address. If you have only one, use `federation: mesh_gateways`."
-                    : "Give each host its own address."
+                    : "Give each host its own address.",
+                fileHelp: "Give each host its own address."
             );
         }
     }

@@ -30,14 +30,24 @@ internal sealed class AdvertiseAddressGuessed : LintRule
         var isDerivedFromAddress = !bind.Span.Exists;
         if (isDerivedFromAddress)
         {
-            report(agent.AddressSpan, $"`address` {problem}", "Set `address` to the IP address of this host.");
+            report(
+                agent.AddressSpan,
+                $"`address` {problem}",
+                "Set `address` to the IP address of this host.",
+                fileHelp: "Set `advertise_addr` to the address that other agents use."
+            );
             return;
         }
 
         var help = Address.IsIP(agent.Address)
             ? "Set `advertise_addr: \"${address}\"`. ConsulGen replaces `${address}` with each host's address."
             : "Set `advertise_addr` to the host's IP address, or to a template that finds it.";
-        report(bind.Span, $"`bind_addr` {problem}", help);
+        report(
+            bind.Span,
+            $"`bind_addr` {problem}",
+            help,
+            fileHelp: "Set `advertise_addr` to the address that other agents use."
+        );
     }
 
     /// <remarks>agent/config/builder.go, <c>expandFirstIP</c>. Tried with 1.21.4.</remarks>
@@ -49,7 +59,8 @@ internal sealed class AdvertiseAddressGuessed : LintRule
                     agent.SpanOf(agent.Config[key]),
                     $"The template in `{key}` returns all matching addresses. Consul refuses to start if the host has "
                         + $"more than one, for example with Docker.",
-                    "Use the function that ends in `IP`, not `IPs`. Or write `\"${address}\"`."
+                    "Use the function that ends in `IP`, not `IPs`. Or write `\"${address}\"`.",
+                    fileHelp: "Set `advertise_addr` to the address that other agents use."
                 );
     }
 }

@@ -43,7 +43,8 @@ internal sealed class AdvertiseAddressNotBound : LintRule
             agent.SpanOf(agent.Config["bind_addr"]),
             $"{agent.Name} advertises {agent.AdvertisedAddress}, but listens only on {bind}. Other agents "
                 + $"can't reach it.",
-            "Remove `bind_addr`. ConsulGen then sets it to the host's address."
+            "Remove `bind_addr`. ConsulGen then sets it to the host's address.",
+            fileHelp: "Set `bind_addr` to the advertised address."
         );
     }
 

@@ -17,7 +17,8 @@ internal sealed class DnsPortTaken : LintRule
                             + "such as systemd-resolved on 127.0.0.53."
                         : $"The agent takes port 53 on {address}. It doesn't start on a host with systemd-resolved, "
                             + "which listens there.",
-                    "Set `addresses.dns: \"127.0.0.1 ${address}\"`, or keep port 8600 and use `dns_forward`."
+                    "Set `addresses.dns: \"127.0.0.1 ${address}\"`, or keep port 8600 and use `dns_forward`.",
+                    fileHelp: "Set `addresses.dns` to 127.0.0.1 and the host's address, or keep port 8600."
                 );
     }
 

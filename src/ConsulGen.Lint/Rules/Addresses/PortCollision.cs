@@ -204,7 +204,8 @@ internal sealed class PortCollision : LintRule
                 ? "Give one of them another address. Or set `port_offset: 10000` on one of them, which adds 10000 to "
                     + "its ports."
                 : "Set `client_addr: \"${address}\"`, so that each host listens only on its own address. Or set "
-                    + "`port_offset: 10000` on one of them, which adds 10000 to its ports."
+                    + "`port_offset: 10000` on one of them, which adds 10000 to its ports.",
+            fileHelp: "Give one of them another address, or other ports."
         );
     }
 

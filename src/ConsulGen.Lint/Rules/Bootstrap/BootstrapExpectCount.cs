@@ -26,7 +26,8 @@ internal sealed class BootstrapExpectCount : DatacenterRule
                     + $"A new cluster never elects a leader.",
                 allServersVote
                     ? "Remove `bootstrap_expect`. ConsulGen then sets it to the number of servers."
-                    : $"Set `bootstrap_expect: {voters}` on the servers."
+                    : $"Set `bootstrap_expect: {voters}` on the servers.",
+                fileHelp: FileHelps.ExpectServers
             );
         }
     }

@@ -26,7 +26,8 @@ internal sealed class BootstrapExpectDiffers : LintRule
                         + $"{BootstrapExpect.ValueOf(other)} on "
                         + $"{other.Name}{(place == span ? "" : $" (see {place.Describe(span)})")}. The servers in "
                         + $"{datacenter.Name} never elect a leader.",
-                    "Remove `bootstrap_expect`. ConsulGen then sets it to the number of servers."
+                    "Remove `bootstrap_expect`. ConsulGen then sets it to the number of servers.",
+                    fileHelp: FileHelps.ExpectServers
                 );
             }
         }

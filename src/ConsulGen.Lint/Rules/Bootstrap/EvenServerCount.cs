@@ -23,7 +23,8 @@ internal sealed class EvenServerCount : DatacenterRule
             $"{datacenter.Name} has {count} {(hasZones ? "voters (one in each redundancy zone)" : voter + "s")}, "
                 + $"but tolerates {Failures(quorum.Tolerance)}, the same as "
                 + $"{Quantity.Format(fewer, hasZones ? "voter" : voter)}.",
-            change + " If the cluster already runs, add `even-server-count: \"your reason\"` to `lint.ignore`."
+            change + " If the cluster already runs, add `even-server-count: \"your reason\"` to `lint.ignore`.",
+            fileHelp: change
         );
     }
 

@@ -11,7 +11,8 @@ internal sealed class NoServers : DatacenterRule
         report(
             datacenter.Span,
             $"{datacenter.Name} has clients but no servers, so the clients can't answer any request.",
-            "Add servers, or set `retry_join` to the addresses of servers outside this inventory."
+            "Add servers, or set `agent.retry_join` to the addresses of servers outside this inventory.",
+            fileHelp: FileHelps.JoinServers
         );
     }
 }

@@ -22,7 +22,8 @@ internal sealed class SingleServer : DatacenterRule
         report(
             datacenter.ServersSpan,
             $"{datacenter.Name} has only 1 {noun}. {consequence}",
-            $"{help} For a test cluster, add `single-server: \"your reason\"` to `lint.ignore`."
+            $"{help} For a test cluster, add `single-server: \"your reason\"` to `lint.ignore`.",
+            fileHelp: help
         );
     }
 }

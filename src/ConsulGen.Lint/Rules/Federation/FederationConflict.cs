@@ -22,7 +22,8 @@ internal sealed class FederationConflict : LintRule
                     agent.SpanOf(conflict.Value),
                     $"{conflict.Message}, but `federation` is `{topology.Federation.Span.Text}`, which "
                         + $"{DescribeKind(topology.Federation.Kind)}.",
-                    conflict.Help
+                    conflict.Help,
+                    fileHelp: "Give all federated datacenters the same settings for their federation."
                 );
         if (topology.Federation.Kind == Kind.MeshGateways)
             CheckReleases(topology, Feature.MeshGatewayFederation, report);

@@ -74,7 +74,8 @@ internal sealed class MeshGatewayFederation : LintRule
         report(
             obstacle.Setting is { Span.Exists: true } ? obstacle.Setting.Span : federation,
             $"The servers of {datacenter.Name} can't federate through mesh gateways, because {obstacle.Reason}.",
-            obstacle.Help
+            obstacle.Help,
+            fileHelp: obstacle.Setting is null ? "Set `ca_file`, `cert_file` and `key_file` on the servers." : null
         );
     }
 

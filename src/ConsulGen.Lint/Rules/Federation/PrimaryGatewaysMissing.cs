@@ -25,7 +25,9 @@ internal sealed class PrimaryGatewaysMissing : LintRule
                     ? "Set `primary_gateways` on its servers to the addresses and ports of the primary's mesh gateways."
                     : $"Add `meta: {{ {MeshGateways.FederationKey}: \"1\" }}` to the service `{gateway.Id}` in "
                         + $"{primary?.Name}. With `federation: mesh_gateways`, ConsulGen then lists this gateway in "
-                        + $"`primary_gateways`."
+                        + $"`primary_gateways`.",
+                fileHelp: "Set `primary_gateways` on its servers to the addresses and ports of the primary's mesh "
+                    + "gateways."
             );
         }
     }

@@ -20,7 +20,8 @@ internal sealed class WanAddressUnreachable : LintRule
                     $"{other.Name} has a public WAN address, but {HostList.Summarize(hidden)} "
                         + $"{(hidden.Count == 1 ? "has a private one" : "have private ones")}. Other datacenters must "
                         + $"reach all servers of {datacenter.Name}.",
-                    "Set `wan_address` on each server."
+                    "Set `wan_address` on each server.",
+                    fileHelp: "Set `advertise_addr_wan` to an address that other datacenters can reach."
                 );
         }
     }

@@ -19,7 +19,8 @@ internal sealed class WanTimeoutCrash : LintRule
                     agent.SpanOf(timeout),
                     $"Consul {agent.Version} crashes at the start, because `reconnect_timeout_wan` is set and "
                         + $"`ports.serf_wan` is disabled.",
-                    "Remove `reconnect_timeout_wan`. It has no effect without WAN gossip."
+                    "Remove `reconnect_timeout_wan`. It has no effect without WAN gossip.",
+                    cause: "reconnect_timeout_wan"
                 );
         }
     }

@@ -14,7 +14,8 @@ internal sealed class InvalidGossipKey : LintRule
                 report(
                     key.Span,
                     problem,
-                    "Remove the key, and set `gossip: true`. `consulgen secrets` then creates one."
+                    "Remove the key, and set `gossip: true`. `consulgen secrets` then creates one.",
+                    fileHelp: "Set `encrypt` on all agents to one key from `consul keygen`."
                 );
         }
     }

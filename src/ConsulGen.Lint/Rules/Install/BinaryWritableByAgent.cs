@@ -18,7 +18,8 @@ internal sealed class BinaryWritableByAgent : ConfigRule
             $"The user `{install.User}` can replace {install.Binary}, which root also runs. Anyone who takes "
                 + $"over the agent can become root.",
             "Move the program to a directory that only root can change, and set its new path, such as "
-                + "`consul.binary: /usr/local/bin/consul`."
+                + "`consul.binary: /usr/local/bin/consul`.",
+            fileHelp: "Move the program to a directory that only root can change, such as /usr/local/bin."
         );
     }
 

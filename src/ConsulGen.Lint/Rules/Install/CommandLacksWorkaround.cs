@@ -17,7 +17,8 @@ internal sealed class CommandLacksWorkaround : LintRule
                     command.Span.SpanOr(server),
                     $"With this prefix, your `EnvironmentFile` can replace the `CONSUL_HTTP_ADDR` that works around a "
                         + $"bug of Consul {server.Version}. A starting server can then lose configuration entries.",
-                    "Remove the `@` or `:` from `ExecStart`."
+                    "Remove the `@` or `:` from `ExecStart`.",
+                    cause: "ExecStart"
                 );
         }
     }

@@ -15,7 +15,8 @@ internal sealed class DataInTemporaryDirectory : LintRule
                 report(
                     server.SpanOf(command),
                     "Servers lose the cluster's data at each restart, because `-dev` keeps it only in memory.",
-                    "Remove this line. ConsulGen's own command keeps the data in `data_dir`."
+                    "Remove this line. ConsulGen's own command keeps the data in `data_dir`.",
+                    fileHelp: "Remove `-dev`, and set `data_dir`."
                 );
         foreach (var server in topology.Agents.Where(a => a.IsServer))
         {

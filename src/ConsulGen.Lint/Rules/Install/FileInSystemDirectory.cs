@@ -23,7 +23,8 @@ internal sealed class FileInSystemDirectory : LintRule
                     agent.SpanOf(written.Source),
                     $"`{written.Key}` is {(namesFile ? "in " : "")}{directory}, "
                         + $"where the user `{agent.Install.User}` can't create files. Consul refuses to start.",
-                    $"Use {written.WithDirectory(written.Path + "/consul")}. install.sh creates the directory."
+                    $"Use {written.WithDirectory(written.Path + "/consul")}. install.sh creates the directory.",
+                    fileHelp: $"Use {written.WithDirectory(written.Path + "/consul")}, and create that directory."
                 );
             }
     }

@@ -27,7 +27,8 @@ internal sealed class FileLimitTooLow : LintRule
                 $"{subject} is {allowed}, but the agent needs {needed} file descriptors "
                     + $"(`limits.http_max_conns_per_client` plus {RequiredFileLimit.Overhead}). Consul refuses to "
                     + $"start.",
-                $"Set `{Key}: {needed}{hardLimitSuffix}`. Or remove the key, and ConsulGen sets a high enough limit."
+                $"Set `{Key}: {needed}{hardLimitSuffix}`. Or remove the key, and ConsulGen sets a high enough limit.",
+                fileHelp: $"Set `{Key}: {needed}{hardLimitSuffix}`."
             );
         }
     }

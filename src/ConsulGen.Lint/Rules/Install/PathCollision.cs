@@ -64,7 +64,8 @@ internal sealed class PathCollision : LintRule
                 agent.Span,
                 $"{hosts} have the same address, {agent.Address}. On one machine, they overwrite each other's files.",
                 $"Correct the address. If they do share a machine, give one of them `port_offset: 10000`, and set "
-                    + $"{settings}."
+                    + $"{settings}.",
+                fileHelp: "Give each agent its own address, or its own paths."
             );
             return;
         }
@@ -72,7 +73,8 @@ internal sealed class PathCollision : LintRule
         report(
             agent.Span,
             $"{hosts} are on one machine, and overwrite each other's files. Both use {paths}.",
-            $"Set {settings}. `{placeholder}` stands for each host's {meaning}."
+            $"Set {settings}. `{placeholder}` stands for each host's {meaning}.",
+            fileHelp: "Give each agent its own address, or its own paths."
         );
     }
 

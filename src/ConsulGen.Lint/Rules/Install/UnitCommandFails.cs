@@ -10,6 +10,8 @@ internal sealed class UnitCommandFails : AgentRule
     private static readonly string[] Directives =
         ["ExecReload", "ExecStartPost", "ExecStartPre", "ExecStop", "ExecStopPost"];
 
+    private static readonly string[] Subcommands = ["leave", "members", "reload", "validate"];
+
     protected override void Check(Agent agent, Report report)
     {
         var service = agent.Systemd.Map("Service");
@@ -28,19 +30,40 @@ internal sealed class UnitCommandFails : AgentRule
         var words = command.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
         if (words is not [var program, .. var arguments])
             return;
+        var name = Path.GetFileName(program.TrimStart('-', '+', '!'));
         if (Array.Find(arguments, IsShellSyntax) is { } syntax)
             report(
                 span,
                 $"`{directive}` passes `{syntax.Truncate()}` to its program as text, because systemd runs no shell.",
                 "Write `/bin/sh -c '…'` around the command."
             );
-        else if (Path.GetFileName(program.TrimStart('-', '+', '!')) == "kill" && !NamesProcess(arguments))
+        else if (name == "kill" && !NamesProcess(arguments))
             report(
                 span,
                 $"`{directive}` always fails, because `kill` gets no process.",
                 "Add `$MAINPID`. If a shell's here-document writes the unit, write `\\$MAINPID` there."
             );
+        else if (name == "kill" && IsUnsetProcess(arguments[^1]))
+            report(
+                span,
+                $"`{directive}` fails, because systemd doesn't set `{arguments[^1].Truncate()}`.",
+                "Write `$MAINPID`."
+            );
+        else if (name == "consul" && arguments is [var typed, ..] && FindSubcommand(typed) is { } meant)
+            report(
+                span,
+                $"`{directive}` always fails, because Consul has no command `{typed.Truncate()}`.",
+                $"Did you mean `{meant}`?"
+            );
     }
+
+    private static string? FindSubcommand(string typo) =>
+        Array.Find(Subcommands, command => Suggestion.IsOneEditAway(typo, command));
+
+    /// <summary>Such as <c>$PID</c>. A unit's own variables can't hold the ID of a process that starts later.</summary>
+    private static bool IsUnsetProcess(string word) =>
+        word is ['$', not '$', ..] and not ("$MAINPID" or "${MAINPID}")
+        && word.TrimEnd('}').EndsWith("PID", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsShellSyntax(string word) =>
         word is "|" or "||" or "&&" or ['>' or '`', ..] or ['2' or '&', '>', ..] or ['$', '(', ..];

@@ -18,7 +18,8 @@ internal sealed class DatacenterNotJoined : LintRule
                 $"Datacenters {datacenter.Name} and {first.Name} can't find each other's services, because neither "
                     + $"lists a server of the other in `retry_join_wan`.",
                 $"Remove your `retry_join_wan`, so that ConsulGen generates the complete list. Or add a server of "
-                    + $"{first.Name} to `retry_join_wan` in {datacenter.Name}."
+                    + $"{first.Name} to `retry_join_wan` in {datacenter.Name}.",
+                fileHelp: "Add servers of the other datacenters to `retry_join_wan`."
             );
     }
 

@@ -27,7 +27,8 @@ internal sealed class JoinOtherDatacenter : LintRule
                 $"`{key}` in {agent.Datacenter} lists agents of {first.Datacenter}. They reject the "
                     + $"join with \"part of wrong datacenter\".",
                 $"Remove `{key}`. ConsulGen then lists the servers of each datacenter, and connects "
-                    + $"the datacenters with `retry_join_wan`."
+                    + $"the datacenters with `retry_join_wan`.",
+                fileHelp: FileHelps.JoinServers
             );
         }
     }

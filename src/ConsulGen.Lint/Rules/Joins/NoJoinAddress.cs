@@ -23,7 +23,8 @@ internal sealed class NoJoinAddress : DatacenterRule
             report(
                 agents[0].SpanOf(removed),
                 $"No agent of {datacenter.Name} has an address to join. They form a cluster only with `consul join`.",
-                Help
+                Help,
+                fileHelp: FileHelps.JoinServers
             );
     }
 
@@ -36,7 +37,8 @@ internal sealed class NoJoinAddress : DatacenterRule
                 clients.Key,
                 $"There is no address to join for {HostNames.Short(clients.Select(client => client.Name))}. A client "
                     + $"without one stays alone after its next start.",
-                Help
+                Help,
+                fileHelp: FileHelps.JoinServers
             );
     }
 

@@ -75,7 +75,8 @@ internal sealed class RetryJoinPort : LintRule
                 reportOnce(
                     item.Span,
                     problem.Message,
-                    $"{help} Or remove `{joining.List}`, and ConsulGen generates the list."
+                    $"{help} Or remove `{joining.List}`, and ConsulGen generates the list.",
+                    fileHelp: help
                 );
             }
     }

@@ -27,7 +27,8 @@ internal sealed class RetryJoinUnreachable : LintRule
                     list.Span,
                     $"This agent never joins {datacenter.Name}. Its `retry_join` lists no other agent of "
                         + $"{datacenter.Name}, and no other agent lists this one.",
-                    "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers."
+                    "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers.",
+                    fileHelp: FileHelps.JoinServers
                 );
     }
 
@@ -40,7 +41,8 @@ internal sealed class RetryJoinUnreachable : LintRule
                 $"The agents in the datacenter {datacenter.Name} don't form a cluster, because `retry_join` is empty "
                     + $"on all of them.",
                 "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers. If you want to run "
-                    + "`consul join` yourself instead, write `retry_join: null`."
+                    + "`consul join` yourself instead, write `retry_join: null`.",
+                fileHelp: FileHelps.JoinServers
             );
     }
 
@@ -57,7 +59,8 @@ internal sealed class RetryJoinUnreachable : LintRule
                 list.Span,
                 $"This agent never joins {agent.Datacenter}. {resolver} asks the agent itself for the names in "
                     + $"`retry_join`, and the agent can answer only after it has joined.",
-                "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers."
+                "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers.",
+                fileHelp: FileHelps.JoinServers
             );
     }
 

@@ -22,7 +22,8 @@ internal sealed class SingleJoinAddress : DatacenterRule
                 onlyItem.Span.SpanOr(client),
                 $"`retry_join` of {client.Name} contains only {entry.Host}, one of {datacenter.Servers.Length} "
                     + $"servers. While this server is down, a starting client can't join.",
-                "Remove `retry_join`. ConsulGen then sets it to the addresses of all servers."
+                "Remove `retry_join`. ConsulGen then sets it to the addresses of all servers.",
+                fileHelp: FileHelps.JoinServers
             );
         }
     }

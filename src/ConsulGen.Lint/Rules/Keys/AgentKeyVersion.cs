@@ -23,13 +23,15 @@ internal sealed class AgentKeyVersion : DeclaredKeyRule
                 $"Consul {visit.Version} refuses to start, because `{visit.Name}` needs Consul "
                     + $"{key.Since.FirstAfter(visit.Version)}.",
                 OlderSpelling(key, visit.Entry.Value, visit.Version),
-                KeyRenames.FindFix(visit.Entry.KeySpan, topology)
+                KeyRenames.FindFix(visit.Entry.KeySpan, topology),
+                cause: visit.Name
             );
         else
             report(
                 visit.Entry.KeySpan,
                 $"Consul {visit.Version} refuses to start, because `{visit.Name}` was removed in Consul {key.Removed}.",
-                key.ReplacementFor(visit.Version)?.Advice ?? "Remove it."
+                key.ReplacementFor(visit.Version)?.Advice ?? "Remove it.",
+                cause: visit.Name
             );
         return false;
     }

@@ -16,7 +16,8 @@ internal sealed class DeprecatedAgentKey : DeclaredKeyRule
             $"`{visit.Name}` is deprecated since Consul {key.Deprecated ?? since}. Consul {visit.Version} logs a "
                 + $"warning at each start.",
             key.ReplacementFor(visit.Version)?.Advice ?? "Remove it. It has no effect.",
-            KeyRenames.FindFix(visit.Entry.KeySpan, topology)
+            KeyRenames.FindFix(visit.Entry.KeySpan, topology),
+            cause: visit.Name
         );
         return true;
     }

@@ -16,7 +16,8 @@ internal sealed class EnterpriseKeyIgnored : DeclaredKeyRule
             report(
                 visit.Entry.KeySpan,
                 $"`{visit.Name}` needs Consul Enterprise. {CommunityEffect(visit.Path)}",
-                $"Remove it. If you run Enterprise, set `consul.version: \"{visit.Version}+ent\"`."
+                $"Remove it. If you run Enterprise, set `consul.version: \"{visit.Version}+ent\"`.",
+                fileHelp: FileHelps.RemoveEnterpriseKey
             );
         return false;
     }

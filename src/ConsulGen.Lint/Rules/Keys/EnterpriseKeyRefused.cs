@@ -16,7 +16,8 @@ internal sealed class EnterpriseKeyRefused : DeclaredKeyRule
             report(
                 visit.Entry.KeySpan,
                 $"`{visit.Name}` needs Consul Enterprise. The community edition refuses to start with it.",
-                $"Remove it. If you run Enterprise, set `consul.version: \"{visit.Version}+ent\"`."
+                $"Remove it. If you run Enterprise, set `consul.version: \"{visit.Version}+ent\"`.",
+                fileHelp: FileHelps.RemoveEnterpriseKey
             );
         return false;
     }

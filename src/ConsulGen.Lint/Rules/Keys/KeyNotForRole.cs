@@ -17,7 +17,8 @@ internal sealed class KeyNotForRole : AgentKeyRule
             agent.SpanOf(visit.Entry.Value),
             $"{(agent.IsServer ? "Servers" : "Clients")} refuse to start with `{visit.Name}`, because it is only for "
                 + $"{others}.",
-            $"Move it to `{others}.agent`."
+            $"Move it to `{others}.agent`.",
+            fileHelp: FileHelps.MoveToRole
         );
     }
 }

@@ -22,7 +22,8 @@ internal sealed class SettingOutOfRange : AgentKeyRule
                 + $"refuses to start.",
             visit.Path == ListenerPort
                 ? $"Set it to {expected}."
-                : $"Set it to {expected}, or remove the key to use the default."
+                : $"Set it to {expected}, or remove the key to use the default.",
+            cause: value.Text
         );
     }
 

@@ -48,7 +48,14 @@ internal sealed class UnknownAgentKey : DeclaredKeyRule
                 ?? ReplacedKeys.ReplacementFor(visit.Name)
                 ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit));
             var fix = isSure ? visit.Rename(close!) : null;
-            report(visit.Entry.KeySpan, message, help, fix, mayBeNew: visit.IsNewerConsul && !isTypo);
+            report(
+                visit.Entry.KeySpan,
+                message,
+                help,
+                fix,
+                mayBeNew: visit.IsNewerConsul && !isTypo,
+                fileHelp: IsInventoryKey(visit) && close is null ? "Remove it." : null
+            );
         }
     }
 
@@ -69,6 +76,10 @@ internal sealed class UnknownAgentKey : DeclaredKeyRule
     /// <summary>Whether a key is a name as Consul's API spells it, such as <c>EnableTagOverride</c>.</summary>
     private static bool HasSameLetters(string name, string key) =>
         name.Replace("_", "", StringComparison.Ordinal).Equals(key, StringComparison.OrdinalIgnoreCase);
+
+    private static bool IsInventoryKey(AgentKeyWalk.Visit visit) =>
+        visit is { Prefix: "", Entry.Key: var key }
+        && (key is "Kind" or "kind" || LevelKey.Find(key) is not null || InventorySchema.HasKey("consul", key));
 
     /// <summary>Suggests another place or a longer name for the key.</summary>
     private static string SuggestOtherPath(AgentKeyWalk.Visit visit)
@@ -92,6 +103,9 @@ internal sealed class UnknownAgentKey : DeclaredKeyRule
             .Select(key => key.Path)
             .Where(path => !IsInListOrMap(path))
             .ToList();
+        // A service's `interval` belongs to its check, and not to another block with such a key.
+        if (visit.Prefix == "service." && paths.Contains($"check.{visit.Entry.Key}"))
+            return "Move it into the service's `check`.";
         if (paths.Count == 0 && FindLongerName(visit) is { } longer)
             return $"Did you mean `{longer}`?";
         return paths.Count switch

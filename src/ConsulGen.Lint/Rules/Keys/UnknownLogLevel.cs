@@ -20,7 +20,8 @@ internal sealed class UnknownLogLevel : AgentRule
             agent.SpanOf(setting),
             $"Consul {agent.Version} refuses to start, because it doesn't support `log_level: {level.Truncate()}`.",
             $"Use one of {string.Join(", ", known)}.",
-            mayBeNew: agent.Version.IsNewerThanKnown && Suggestion.For(level.ToUpperInvariant(), known) is null
+            mayBeNew: agent.Version.IsNewerThanKnown && Suggestion.For(level.ToUpperInvariant(), known) is null,
+            cause: level
         );
     }
 }

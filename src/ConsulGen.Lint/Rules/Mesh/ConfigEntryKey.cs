@@ -108,7 +108,8 @@ internal sealed class ConfigEntryKey : LintRule
             entry.KeySpan.SpanOr(written.Agent),
             $"{written.Refusal}, because Consul {written.Agent.Version} doesn't support the key `{key.Name}` in "
                 + $"{KindOf(key)} entries.",
-            $"Remove it, or upgrade to Consul {key.Since.FirstAfter(written.Agent.Version)} or later."
+            $"Remove it, or upgrade to Consul {key.Since.FirstAfter(written.Agent.Version)} or later.",
+            cause: key.Name
         );
 
     private static void ReportUnderscores(WrittenEntry written, Entry entry, EntryKey key, Report report)
@@ -117,7 +118,8 @@ internal sealed class ConfigEntryKey : LintRule
         report(
             entry.KeySpan.SpanOr(written.Agent),
             $"{written.Refusal}, because Consul {written.Agent.Version} doesn't allow underscores in `{key.Name}`.",
-            $"Write `{joined}`."
+            $"Write `{joined}`.",
+            cause: key.Name
         );
     }
 
@@ -140,7 +142,8 @@ internal sealed class ConfigEntryKey : LintRule
         report(
             entry.KeySpan.SpanOr(written.Agent),
             $"{written.Refusal}, because `{entry.Key.Truncate()}` in {kind} entries needs Consul Enterprise.",
-            $"Remove it. If you run Enterprise, set `consul.version: \"{written.Agent.Version}+ent\"`."
+            $"Remove it. If you run Enterprise, set `consul.version: \"{written.Agent.Version}+ent\"`.",
+            fileHelp: FileHelps.RemoveEnterpriseKey
         );
 
     private static string KindOf(EntryKey key) => key.Path[..key.Path.IndexOf('.', StringComparison.Ordinal)];

@@ -33,7 +33,8 @@ internal sealed class InvalidConfigEntry : LintRule
                 AllowedValues.ConfigEntryKinds.NextWith(word, agent.Version) is { } next
                     ? $"Use Consul {(next.IsEnterprise ? "Enterprise " : "")}{next} or later, or remove this entry."
                     : Suggestion.Ask(word, known) ?? $"Use one of {string.Join(", ", known)}.",
-                mayBeNew: agent.Version.IsNewerThanKnown && !IsKnownKind(word)
+                mayBeNew: agent.Version.IsNewerThanKnown && !IsKnownKind(word),
+                cause: word
             );
         else if (NeedsName(word, agent.Version) && entry["name"] is null or ScalarValue { Text: "" })
             report(
@@ -45,7 +46,8 @@ internal sealed class InvalidConfigEntry : LintRule
             report(
                 place,
                 $"{refusal}, because Consul {agent.Version} needs the name `global` for a proxy-defaults entry.",
-                "Write `name: global`."
+                "Write `name: global`.",
+                cause: "name"
             );
         else if (word == "exported-services" && !agent.Version.IsEnterprise)
             CheckExportsInCommunityEdition(written, report);
@@ -59,7 +61,8 @@ internal sealed class InvalidConfigEntry : LintRule
                 agent.SpanOf(entry["kind"]),
                 $"{refusal}, because Consul {agent.Version} supports exported-services entries only in the Enterprise "
                     + $"edition.",
-                "Use Consul 1.13 or later, or remove this entry."
+                "Use Consul 1.13 or later, or remove this entry.",
+                cause: "kind"
             );
         else if (entry["name"] is not (ScalarValue { Text: "default" } or SecretValue))
             report(

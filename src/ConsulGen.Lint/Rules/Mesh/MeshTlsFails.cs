@@ -21,7 +21,8 @@ internal sealed class MeshTlsFails : MeshRule
                     agent.SpanOf(outgoing["tls_min_version"]),
                     $"Each call through the service mesh fails, because with Consul {old.Version}, Envoy's highest "
                         + $"version for outgoing calls stays TLS 1.2.",
-                    $"Add `tls_max_version: {Tls13}` to `tls.outgoing`."
+                    $"Add `tls_max_version: {Tls13}` to `tls.outgoing`.",
+                    cause: "tls_min_version"
                 );
         }
     }

@@ -23,7 +23,8 @@ internal sealed class ProxyWithoutGrpc : MeshRule
                 $"The proxy of {DefinitionKeys.Describe(service)} gets no configuration, because the agent's gRPC port "
                     + $"is off.",
                 "Set `agent.ports.grpc: 8502` and `agent.addresses.grpc: 127.0.0.1`."
-                    + (defined.Agent.Version.Has(Feature.EnvoyUnits) ? " Or set `envoy: true`." : "")
+                    + (defined.Agent.Version.Has(Feature.EnvoyUnits) ? " Or set `envoy: true`." : ""),
+                fileHelp: "Set `ports.grpc: 8502` and `addresses.grpc: 127.0.0.1`."
             );
         }
     }

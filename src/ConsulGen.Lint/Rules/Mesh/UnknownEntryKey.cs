@@ -13,7 +13,8 @@ internal sealed class UnknownEntryKey : LintRule
                 field.Entry.KeySpan.SpanOr(field.Written.Agent),
                 $"ConsulGen doesn't know the key `{field.Path.Truncate(80)}` of {field.Kind} entries. Unless Consul "
                     + $"{field.Written.Agent.Version} has added it, Consul rejects the entry.",
-                $"Check it in your Consul's documentation. The known keys are {string.Join(", ", field.ValidKeys)}."
+                $"Check it in your Consul's documentation. The known keys are {string.Join(", ", field.ValidKeys)}.",
+                cause: field.Path
             );
     }
 }

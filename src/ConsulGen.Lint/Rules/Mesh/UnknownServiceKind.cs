@@ -24,7 +24,8 @@ internal sealed class UnknownServiceKind : AgentKeyRule
             $"Consul {agent.Version} doesn't know the service kind `{kind.Truncate()}`, and registers a "
                 + $"normal service.",
             Suggestion.Ask(kind, known) ?? $"Remove it, or use one of {string.Join(", ", known)}.",
-            mayBeNew: agent.Version.IsNewerThanKnown && Suggestion.For(kind, known) is null
+            mayBeNew: agent.Version.IsNewerThanKnown && Suggestion.For(kind, known) is null,
+            cause: kind
         );
     }
 }

@@ -39,7 +39,8 @@ internal sealed class MisspelledScrapeService : LintRule
     {
         var catalog = topology.Effects.Catalog;
         // If the inventory shows all instances, lookup-finds-nothing reports the job.
-        if (!topology.Datacenters.Any(datacenter => catalog.MayHaveUndeclaredMatch(datacenter.Name, job.Selector)))
+        var isOpen = job.Selector.Services.IsEmpty && !InventoryScope.RestrictsRegistration(topology);
+        if (!isOpen && !topology.Datacenters.Any(place => catalog.MayHaveUndeclaredMatch(place.Name, job.Selector)))
             return;
         var instances = topology.Datacenters.SelectMany(datacenter => catalog.ListInstances(datacenter.Name));
         var known = instances.SelectMany(instance => instance.Tags).Distinct().ToList();

@@ -4,7 +4,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class UnknownRegexGroup : LintRule
+internal sealed partial class UnknownRegexGroup : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -12,6 +12,8 @@ internal sealed class UnknownRegexGroup : LintRule
         {
             var relabeler = new Relabeler(job);
             foreach (var rule in job.RelabelRules.Concat(job.Settings["metric_relabel_configs"].ListItems<MapValue>()))
+            {
+                CheckLabelNames(rule, report);
                 foreach (var group in relabeler.ListMissingGroups(rule))
                     report(
                         rule["replacement"]!.Span,
@@ -19,7 +21,20 @@ internal sealed class UnknownRegexGroup : LintRule
                             + $"no such group.",
                         Advise(group.Truncate())
                     );
+            }
         }
+    }
+
+    /// <summary>With other actions than <c>replace</c>, the replacement is the name of a label.</summary>
+    private static void CheckLabelNames(MapValue rule, Report report)
+    {
+        var label = DiscoveredLabel().Match(rule.Text("replacement") ?? "").Value.Truncate();
+        if (label != "" && rule.Text("action") is (null or "replace"))
+            report(
+                rule["replacement"]!.Span,
+                $"`replacement` inserts the text `{label}`, and not the value of that label.",
+                $"List `{label}` in `source_labels`, and write `$1` for its value."
+            );
     }
 
     private static string Advise(string group)
@@ -31,4 +46,7 @@ internal sealed class UnknownRegexGroup : LintRule
             ? $"If `{group}` is a label, list it in `source_labels`, and write `$1` for its value."
             : $"Write `${{{number}}}{group[number.Length..]}`.";
     }
+
+    [GeneratedRegex(@"(?<![\w$]|\$\{)__(meta_\w+|address__)")]
+    private static partial Regex DiscoveredLabel();
 }

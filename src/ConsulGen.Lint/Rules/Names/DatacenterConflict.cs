@@ -22,7 +22,8 @@ internal sealed class DatacenterConflict : LintRule
                 agent.SpanOf(name),
                 $"This host is listed under {agent.Datacenter}, but its `datacenter` is `{name.Text.Truncate()}`. "
                     + consequence,
-                "Remove `datacenter`. ConsulGen sets it."
+                "Remove `datacenter`. ConsulGen sets it.",
+                fileHelp: "Give all agents of a datacenter the same `datacenter`."
             );
         }
     }

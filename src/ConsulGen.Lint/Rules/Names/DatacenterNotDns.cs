@@ -20,7 +20,9 @@ internal sealed class DatacenterNotDns : LintRule
                         + $"{datacenter.Name.Truncate()}, because its name {problem}.",
                     "If the datacenter isn't deployed yet, use only lower-case letters, digits and hyphens in its "
                         + "name. If it already runs, you can't rename it, so add `datacenter-not-dns: \"your reason\"` "
-                        + "to `lint.ignore`."
+                        + "to `lint.ignore`.",
+                    fileHelp: "If the datacenter isn't deployed yet, use only lower-case letters, digits and hyphens "
+                        + "in its name."
                 );
     }
 

@@ -46,7 +46,8 @@ internal sealed class RoleConflict : DatacenterRule
             report(
                 agent.SpanOf(agent.Config["bootstrap_expect"]),
                 "This client doesn't start, because `bootstrap_expect` is only for servers.",
-                "Remove `bootstrap_expect`. ConsulGen sets it for servers."
+                "Remove `bootstrap_expect`. ConsulGen sets it for servers.",
+                fileHelp: "Remove `bootstrap_expect`."
             );
     }
 

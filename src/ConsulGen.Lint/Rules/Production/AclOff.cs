@@ -16,7 +16,8 @@ internal sealed class AclOff() : DatacenterRule(isForProduction: true)
                 $"{AgentNames.Describe(open, datacenter)} {(open.Count == 1 ? "runs" : "run")} without ACLs. "
                     + $"Anyone who can reach the API can {agents.Key.Describe()}.",
                 "Set `acl: true` at the top of the inventory. For a running cluster, `consulgen plan` shows the steps.",
-                cause: "acl.enabled"
+                fileHelp: "Set `acl.enabled: true` with `acl.default_policy: allow` on all agents. Give the agents "
+                    + "and applications tokens, and then change the policy to `deny`."
             );
         }
 
@@ -27,7 +28,7 @@ internal sealed class AclOff() : DatacenterRule(isForProduction: true)
                     $"`default_policy` allows requests without a token. Anyone who can reach the API can "
                         + $"{access.Describe()}.",
                     "Set `acl: { default_policy: deny }` when all clients have tokens.",
-                    cause: "default_policy"
+                    fileHelp: "Give all agents and applications tokens. Then set `default_policy: deny`."
                 );
         foreach (var agent in datacenter.Agents.Where(a => a.Acl.DeniesByDefault))
         {

@@ -29,7 +29,8 @@ internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
                 $"The HTTP API of {HostList.Summarize([.. group])} listens on {string.Join(" and ", binds)}, port "
                     + $"{first.Ports.Http}, without TLS. Attackers on the network can read tokens and data.",
                 Advise(first) + (isAlwaysOn ? Accept : ""),
-                isAlwaysOn: isAlwaysOn
+                isAlwaysOn: isAlwaysOn,
+                fileHelp: "Set `ports.https`, and move the callers there. Then set `addresses.http` to 127.0.0.1."
             );
         }
 

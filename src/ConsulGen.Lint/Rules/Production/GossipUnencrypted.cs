@@ -14,7 +14,9 @@ internal sealed class GossipUnencrypted() : DatacenterRule(isForProduction: true
                     + $"encryption. Anyone on the network can read it and join the cluster.",
                 "Set `gossip: true` at the top of the inventory to turn on encryption. `consulgen secrets` creates "
                     + "the key. For a running cluster, `consulgen plan` shows the steps.",
-                cause: "encrypt"
+                fileHelp: "Set `encrypt` on all agents to one key from `consul keygen`. In a running cluster, begin "
+                    + "with `encrypt_verify_outgoing` and `encrypt_verify_incoming` off, and turn them on in this "
+                    + "order."
             );
         foreach (var agent in datacenter.Agents.Where(a => a.Gossip.HasKey))
         {
@@ -30,6 +32,9 @@ internal sealed class GossipUnencrypted() : DatacenterRule(isForProduction: true
             agent.SpanOf(agent.Config[key]),
             $"Agents still {verb} gossip without encryption.",
             "Set `gossip: { verify: full }`. For a running cluster, `consulgen plan` shows the steps.",
-            cause: key
+            fileHelp: agent.Gossip.VerifiesOutgoing
+                ? "When all agents have `encrypt_verify_outgoing`, remove `encrypt_verify_incoming: false`, and "
+                    + "restart them."
+                : "Turn on `encrypt_verify_outgoing` on all agents. After that, turn on `encrypt_verify_incoming`."
         );
 }

@@ -17,7 +17,8 @@ internal sealed class RpcUnencrypted() : DatacenterRule(isForProduction: true)
                     + $"servers without verified TLS. Attackers on the network can read and change tokens and data.",
                 "Set `tls: { verify: full }` at the top of the inventory. For a running cluster, `consulgen plan` "
                     + "shows the steps.",
-                cause: "verify_outgoing"
+                fileHelp: "Give all agents certificates. Then turn on `verify_outgoing` and "
+                    + "`verify_server_hostname`. When all agents have these, turn on `verify_incoming`."
             );
         var open = datacenter
             .Servers.Where(s => s.Tls.VerifyIncoming(TlsSettings.Rpc) is null && !plain.Contains(s))
@@ -29,7 +30,8 @@ internal sealed class RpcUnencrypted() : DatacenterRule(isForProduction: true)
                     + $"connections without a certificate. Anyone who can reach port {open[0].Ports.Server} can "
                     + $"send requests.",
                 "Set `tls: { verify: full }` when all agents have certificates.",
-                cause: "verify_incoming"
+                fileHelp: "When all agents have certificates and `verify_outgoing`, turn on `verify_incoming` on the "
+                    + "servers."
             );
         var trusting = datacenter
             .Agents.Where(a => a.Tls.VerifyServerHostname is null && !a.Automatic.RequestsConfiguration)
@@ -42,7 +44,8 @@ internal sealed class RpcUnencrypted() : DatacenterRule(isForProduction: true)
                     + $"certificate of the CA as a server's, because `verify_server_hostname` is off. Whoever has a "
                     + $"client's certificate can join as a server, and gets all data and tokens.",
                 "Set `tls: { verify: full }` when each server's certificate has the name `server.DATACENTER.DOMAIN`.",
-                cause: "verify_server_hostname"
+                fileHelp: "Give each server a certificate with the name `server.DATACENTER.DOMAIN`, which no "
+                    + "client's certificate may have. Then turn on `verify_server_hostname` on all agents."
             );
     }
 

@@ -33,7 +33,8 @@ internal sealed class InvalidCheckTarget : LintRule
                     url,
                     "has no host",
                     $"Write `{(url.Text.StartsWith("https:", StringComparison.Ordinal) ? "https" : "http")}://"
-                        + $"${{address}}{FormatPortAndPath(url.Text).Truncate()}`."
+                        + $"${{address}}{FormatPortAndPath(url.Text).Truncate()}`.",
+                    "Add the host's address to the URL."
                 );
             else if (!url.Text.Contains("://", StringComparison.Ordinal))
                 ReportFailure(
@@ -48,14 +49,20 @@ internal sealed class InvalidCheckTarget : LintRule
                 ReportFailure(
                     target,
                     "contains a template or variable, which Consul doesn't expand in checks",
-                    "Write `${address}`, which ConsulGen replaces with the host's address."
+                    "Write `${address}`, which ConsulGen replaces with the host's address.",
+                    "Write the host's address."
                 );
         foreach (var key in Sockets)
             if (FindLiteral(check, key) is { } target && FindProblem(key, target.Text) is { } found)
                 ReportFailure(target, found.Problem, found.Help);
 
-        void ReportFailure(ScalarValue value, string problem, string help) =>
-            report(agent.SpanOf(value), $"This check always fails, because `{value.Text.Truncate()}` {problem}.", help);
+        void ReportFailure(ScalarValue value, string problem, string help, string? fileHelp = null) =>
+            report(
+                agent.SpanOf(value),
+                $"This check always fails, because `{value.Text.Truncate()}` {problem}.",
+                help,
+                fileHelp: fileHelp
+            );
     }
 
     /// <summary>Go's client takes <c>http://:80/</c> for the local machine (<c>net.Dial</c>).</summary>
@@ -87,7 +94,8 @@ internal sealed class InvalidCheckTarget : LintRule
                 report(
                     agent.SpanOf(target),
                     "This check never passes. It calls its own service by name, but DNS finds only healthy instances.",
-                    "Write `${address}` or `localhost` instead of the service's name."
+                    "Write `${address}` or `localhost` instead of the service's name.",
+                    fileHelp: "Write the host's address or `localhost` instead of the service's name."
                 );
         }
     }

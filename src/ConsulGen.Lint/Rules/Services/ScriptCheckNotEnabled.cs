@@ -27,8 +27,8 @@ internal sealed class ScriptCheckNotEnabled : LintRule
             agent.SpanOfKey(check, "args"),
             "The agent doesn't start, because this check runs a command, but script checks are disabled.",
             hasLocalKey
-                ? $"Set `{Local}: true`."
-                : $"Set `{Remote}: true`. Keep the HTTP API on 127.0.0.1, because it can then run commands."
+                ? $"Set `agent.{Local}: true`."
+                : $"Set `agent.{Remote}: true`. Keep the HTTP API on 127.0.0.1, because it can then run commands."
         );
     }
 

@@ -35,7 +35,8 @@ internal sealed class ScriptNeedsRoot : LintRule
                         agent.SpanOf(watch.Args),
                         $"This watch always fails. systemd runs Consul in a sandbox without root rights, where "
                             + $"`{blocked.Command}` {blocked.Why}.",
-                        $"Run `consul watch` as a service of its own. Or {SuggestOverride(blocked.Directive)}."
+                        $"Run `consul watch` as a service of its own. Or {SuggestOverride(blocked.Directive)}.",
+                        fileHelp: "Run `consul watch` as a service of its own."
                     );
         foreach (var defined in topology.Definitions)
             if (defined.Agent is { Install: { HasSandbox: true, User: not "root" } } agent)
@@ -45,7 +46,8 @@ internal sealed class ScriptNeedsRoot : LintRule
                             agent.SpanOf(check["docker_container_id"] ?? check["args"]),
                             $"This check always fails. systemd runs Consul in a sandbox without root rights, where "
                                 + $"`{blocked.Command}` {blocked.Why}.",
-                            $"Use a `tcp` or `http` check instead. Or {SuggestOverride(blocked.Directive)}."
+                            $"Use a `tcp` or `http` check instead. Or {SuggestOverride(blocked.Directive)}.",
+                            fileHelp: "Use a `tcp` or `http` check instead."
                         );
     }
 

@@ -21,7 +21,8 @@ internal sealed class ServiceAddressUnusable : LintRule
                         defined.Agent.SpanOf(address),
                         $"Other hosts can't use this service, because {problem}.",
                         "Write only an IP address or a DNS name that other hosts can reach. For the host's own "
-                            + "address, write `address: \"${address}\"`."
+                            + "address, write `address: \"${address}\"`.",
+                        fileHelp: "Write only an IP address or a DNS name that other hosts can reach."
                     );
                 else if (NeedsRecursor(address.Text, forwarders[defined.Agent.Datacenter].FirstOrDefault()))
                     report(

@@ -27,7 +27,8 @@ internal sealed class ServiceWithoutPort : LintRule
                     (span ?? SourceSpan.None).SpanOr(defined.Agent) with { Via = service.Span.Via },
                     $"The service `{name.Text.Truncate()}` has neither a port nor an address. Some Java clients fail "
                         + $"when the catalog has such a service.",
-                    "Set its `port`. If it doesn't listen, set `address: \"${address}\"`."
+                    "Set its `port`. If it doesn't listen, set `address: \"${address}\"`.",
+                    fileHelp: "Set its `port`. If it doesn't listen, set its `address` to that of the host."
                 );
             }
     }

@@ -15,7 +15,8 @@ internal sealed class WatchInSandbox : LintRule
                         "This handler runs in the sandbox of Consul's systemd unit. It can't use `sudo`, or write "
                             + "outside of Consul's directories.",
                         "To let it write, add its directories to `systemd.Service.ReadWritePaths`. For `sudo`, set "
-                            + "`consul.sandbox: false`, or run `consul watch` as a service of its own."
+                            + "`consul.sandbox: false`, or run `consul watch` as a service of its own.",
+                        fileHelp: "To let it write, add its directories to the unit's `ReadWritePaths`."
                     );
     }
 

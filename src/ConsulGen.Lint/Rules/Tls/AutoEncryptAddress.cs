@@ -14,7 +14,8 @@ internal sealed class AutoEncryptAddress : LintRule
                     agent.SpanOf(agent.Config.At("auto_encrypt", "tls")),
                     "Clients with `auto_encrypt` don't start without `retry_join`, because they ask the addresses in "
                         + "that list for their certificate.",
-                    "Remove `retry_join` from the inventory. ConsulGen then sets it to the addresses of the servers."
+                    "Remove `retry_join` from the inventory. ConsulGen then sets it to the addresses of the servers.",
+                    fileHelp: FileHelps.JoinServers
                 );
         foreach (var agent in topology.DistinctAgents.Where(a => !a.IsServer && a.Automatic.RequestsCertificate))
             if (agent.Version.Has(Feature.AutoEncryptSplitsAddresses) && JoinsOnlyIPv6(agent))

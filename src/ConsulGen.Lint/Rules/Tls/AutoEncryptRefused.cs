@@ -20,7 +20,8 @@ internal sealed class AutoEncryptRefused : ConfigRule
             agent.SpanOf(agent.Config.At("auto_encrypt", "allow_tls")),
             $"Consul {agent.Version} doesn't start, because `auto_encrypt.allow_tls` needs `{key}`"
                 + $"{(checksRpc ? ", not only `verify_incoming_rpc`" : "")}.",
-            $"Set `{key}: true`."
+            $"Set `{key}: true`.",
+            cause: key
         );
     }
 }

@@ -17,7 +17,8 @@ internal sealed class AutoEncryptRole : LintRule
                 report(
                     agent.SpanOf(auto[wrong]),
                     $"This {agent.Role} doesn't start, because `auto_encrypt.{wrong}` is only for {owner}.",
-                    $"Move it to `{owner}.agent`."
+                    $"Move it to `{owner}.agent`.",
+                    fileHelp: FileHelps.MoveToRole
                 );
             if (!agent.IsServer && auto.Flag("tls") is true && agent.Automatic.RequestsConfiguration)
                 report(

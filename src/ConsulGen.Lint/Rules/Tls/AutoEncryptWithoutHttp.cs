@@ -22,7 +22,8 @@ internal sealed class AutoEncryptWithoutHttp : LintRule
                 + $"CA signs the agent's certificate.",
             "Turn on plain HTTP for local commands: remove `ports.http: -1`. Or set `tls.clients: files`, which "
                 + "gives clients certificate files that the commands trust."
-                + (client.HasExternalCertificates ? $" Or keep the mesh's current root in {ca}." : "")
+                + (client.HasExternalCertificates ? $" Or keep the mesh's current root in {ca}." : ""),
+            fileHelp: "Turn on plain HTTP for local commands: remove `ports.http: -1`."
         );
     }
 
@@ -50,7 +51,8 @@ internal sealed class AutoEncryptWithoutHttp : LintRule
                     "These watches never run. They connect to the agent's HTTPS port and trust only `ca_file`, but the "
                         + "agent gets its certificate from the service mesh CA.",
                     "Set `ports.https: -1` on these clients, so that watches use plain HTTP. Or set `tls.clients: "
-                        + "files` to use certificate files."
+                        + "files` to use certificate files.",
+                    fileHelp: "Set `ports.https: -1` on these clients, so that watches use plain HTTP."
                 );
         }
     }

@@ -52,7 +52,8 @@ internal sealed class CipherSuiteUnusable : ConfigRule
             Translate(suites.Text, agent) is { } names
                 ? $"Write the same suites as Consul expects them: `{names}`."
                 : $"Use one or more of these, separated by commas without spaces: "
-                    + $"{string.Join(", ", AllowedValues.CipherSuites.KnownTo(agent.Version))}."
+                    + $"{string.Join(", ", AllowedValues.CipherSuites.KnownTo(agent.Version))}.",
+            cause: unknown
         );
     }
 

@@ -22,7 +22,7 @@ internal sealed class GrpcClientCertificate : LintRule
                     + $"gRPC. The proxies have no such certificate.",
                 setting.Stanza == TlsSettings.Grpc
                     ? $"Set `{setting.Key}: false`."
-                    : "Set `tls.grpc.verify_incoming: false`."
+                    : "Set `agent.tls.grpc.verify_incoming: false`."
             );
         }
     }

@@ -18,7 +18,8 @@ internal sealed class GrpcTlsPortMissing : LintRule
                 agent.Ports.SpanOf("grpc").SpanOr(agent),
                 $"Consul {agent.Version} doesn't start, because gRPC has a certificate (`{material.Key}`), but "
                     + $"`ports.grpc_tls` is not set.",
-                "Set `ports.grpc_tls: 8503`. To disable gRPC over TLS, set `ports.grpc_tls: -1`."
+                "Set `ports.grpc_tls: 8503`. To disable gRPC over TLS, set `ports.grpc_tls: -1`.",
+                cause: material.Key
             );
         }
     }

@@ -31,7 +31,8 @@ internal sealed class KeyExchangeGroup : LintRule
                     $"The agent doesn't start, because Consul {agent.Version} doesn't support "
                         + $"`{word.Truncate()}` in `{key}`.",
                     Suggestion.Ask(word, TlsCurves.Groups)
-                        ?? $"Use one or more of {string.Join(", ", TlsCurves.Groups)}."
+                        ?? $"Use one or more of {string.Join(", ", TlsCurves.Groups)}.",
+                    cause: word
                 );
     }
 

@@ -39,7 +39,8 @@ internal sealed class OldTlsKeys : LintRule
                 entries[0].KeySpan,
                 $"Consul {Feature.TlsStanza.Since} and later log a warning at each start about {keys}.",
                 $"Write this instead, below `agent`: `{FormatInline(stanzas)}`.",
-                canFix && !hasBlock ? FixLines(entries, stanzas) ?? FixInline(entries, stanzas) : null
+                canFix && !hasBlock ? FixLines(entries, stanzas) ?? FixInline(entries, stanzas) : null,
+                fileHelp: $"Write this instead: `{FormatInline(stanzas)}`."
             );
         }
     }

@@ -19,7 +19,8 @@ internal sealed class UnknownCaProvider : ConfigRule
                 $"The agent doesn't start, because Consul {agent.Version} has no CA provider "
                     + $"`{provider.Text.Truncate()}`.",
                 $"Use one of {string.Join(", ", known)}.",
-                mayBeNew: agent.Version.IsNewerThanKnown
+                mayBeNew: agent.Version.IsNewerThanKnown,
+                cause: provider.Text
             );
         else if (FindProblem(agent, provider.Text, new EntryFields(connect.Map("ca_config"))) is { } problem)
             report(

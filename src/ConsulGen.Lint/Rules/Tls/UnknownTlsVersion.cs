@@ -20,7 +20,8 @@ internal sealed class UnknownTlsVersion : ConfigRule
                 $"The agent doesn't start, because Consul {agent.Version} doesn't support `tls_min_version: "
                     + $"{word.Text.Truncate()}`.",
                 $"Use one of {string.Join(", ", known)}.",
-                mayBeNew: agent.Version.IsNewerThanKnown
+                mayBeNew: agent.Version.IsNewerThanKnown,
+                cause: word.Text
             );
     }
 }

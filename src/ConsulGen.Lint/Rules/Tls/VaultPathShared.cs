@@ -22,7 +22,8 @@ internal sealed class VaultPathShared : LintRule
                 second.SpanOf(VaultSettingsOf(second)[Key]),
                 $"{first.Datacenter} and {second.Datacenter} overwrite each other's mesh CA, because "
                     + $"they use the same `{Key}` in Vault.",
-                "Add `${datacenter}` to the path."
+                "Add `${datacenter}` to the path.",
+                fileHelp: "Give each datacenter its own path."
             );
         }
     }

@@ -15,7 +15,7 @@ internal sealed class EnterpriseWithoutLicense : LintRule
                 without.Key,
                 $"Consul {without.First().Version} doesn't start without a license, and "
                     + $"{HostList.Summarize([.. without])} {(without.Count() == 1 ? "has" : "have")} no license.",
-                "Set `license_path` to the license file on the host. Or add an `EnvironmentFile` with "
+                "Set `agent.license_path` to the license file on the host. Or add an `EnvironmentFile` with "
                     + "`CONSUL_LICENSE` to the systemd unit."
             );
     }

@@ -22,7 +22,8 @@ internal sealed class ServerCanLoseEntries : LintRule
                 span,
                 $"{server.Name} can lose configuration entries and sidecars at each start. The workaround for this "
                     + $"bug of Consul {server.Version} {cause}.",
-                $"{help} {Accept}"
+                $"{help} {Accept}",
+                fileHelp: "Run `consulgen status` after each start of a server. It compares the servers' data."
             );
         }
     }

@@ -39,7 +39,7 @@ internal sealed class AclLoosened : DatacenterRisk
             $"{AgentCount.Describe(disabling, "server")} in {datacenter.Name} will disable ACLs. Anyone who can "
                 + $"reach the API will have full access.{cause}",
             wasImplied
-                ? "Set `acl.enabled: true` next to `primary_datacenter`."
+                ? "Set `agent.acl.enabled: true` next to `primary_datacenter`."
                 : "Keep `acl.enabled: true`. To turn ACLs off, first deploy `default_policy: allow`, "
                     + "and accept the risk `protection-removed`.",
             disabling.Select(a => a.Name)

@@ -96,7 +96,7 @@ internal sealed class FederationChanged : RiskRule
     private static string Help(Link was, Link becomes, string? primary) =>
         (was, becomes) switch
         {
-            (_, Link.None) => "Close the WAN port in the same change: set `ports.serf_wan: -1` for the servers.",
+            (_, Link.None) => "Close the WAN port in the same change: set `agent.ports.serf_wan: -1` for the servers.",
             (Link.None, _) => "First export the ACLs, intentions and configuration entries of the secondary, and use "
                 + "one gossip key and CA.",
             (_, Link.Gateways) => $"First start the gateways of {primary ?? "the primary"} with `-expose-servers`.",

@@ -51,7 +51,7 @@ internal sealed class DnsDomainChanged : RiskRule
             first.SpanOf("domain"),
             $"The DNS domain of {datacenter.Name} will change from {old} to {next}. {names}{certificates}",
             (isVerified ? "First give the servers certificates for both domains. " : "")
-                + $"Set `alt_domain: {next}` (Consul {Feature.AltDomain.Since} and later), and move all programs "
+                + $"Set `agent.alt_domain: {next}` (Consul {Feature.AltDomain.Since} and later), and move all programs "
                 + "to the new names. Change `domain` last, in place of `alt_domain`"
                 + (isVerified ? ", and accept this risk." : "."),
             agents.Select(a => a.Name),

@@ -9,7 +9,7 @@ internal static class ReloadBugs
     public static void Check(TopologyChange change, RiskRule.Report report)
     {
         foreach (var datacenter in change.Datacenters.Where(datacenter => datacenter.New is not null))
-            foreach (var issue in KnownIssue.All.Where(issue => issue.ResetsChecksAtReload))
+            foreach (var issue in KnownIssue.All.Where(issue => issue.Trigger == IssueTrigger.ReloadOfChecks))
                 Check(issue, datacenter, change, report);
     }
 

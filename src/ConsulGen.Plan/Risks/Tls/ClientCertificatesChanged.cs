@@ -44,7 +44,7 @@ internal sealed class ClientCertificatesChanged : DatacenterRisk
                 $"{name} of {AgentCount.Describe(stricter, "agent")} in {datacenter.Name} will require client "
                     + $"certificates. {consequence}",
                 isGrpc
-                    ? "Set `tls.grpc.verify_incoming: false`."
+                    ? "Set `agent.tls.grpc.verify_incoming: false`."
                     : "First give every caller a certificate (`CONSUL_CLIENT_CERT` and `CONSUL_CLIENT_KEY`). Or set "
                         + "`tls.https.verify_incoming: false`.",
                 stricter.Select(a => a.Name)

@@ -22,7 +22,7 @@ internal sealed class GrpcTlsChanged : DatacenterRisk
                 + $"their connection to the agent.",
             isEncrypted
                 ? TlsHelp(first.Agent)
-                : $"To keep TLS on this port, set `ports.grpc_tls: {port}`. Set `ports.grpc` to another port, or "
+                : $"To keep TLS on this port, set `agent.ports.grpc_tls: {port}`. Set `ports.grpc` to another port, or "
                     + $"to -1.",
             agents.Select(a => a.Name)
         );

@@ -16,7 +16,8 @@ internal sealed class UpgradeToBadRelease : RiskRule
                 from upgraded in byVersion
                 from issue in KnownIssue.In(upgraded.Key)
                 where issue.AffectsCluster(change.New)
-                let affected = upgraded.Where(a => IsNew(issue, a) && Affects(issue, a.Agent)).ToList()
+                let candidates = upgraded.Where(a => !issue.IsLeftToOwnRule(a.Agent))
+                let affected = candidates.Where(a => IsNew(issue, a) && Affects(issue, a.Agent)).ToList()
                 where affected.Count > 0
                 select (issue, affected);
             foreach (var (issue, agents) in issues)
