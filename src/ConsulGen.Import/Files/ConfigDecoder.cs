@@ -188,14 +188,14 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
             .Replace("[]", "", StringComparison.Ordinal)
             .Replace(".*", "", StringComparison.Ordinal);
         var close = Suggestion.For(entry.Key, AgentKeys.Instance.GetChildren(prefix).Select(k => k.Name));
-        var help = close is null
-            ? "If your Consul is newer and has this key, set it below `agent`."
-            : $"Did you mean `{close}`?";
+        var hint = ReplacedKeys.ReplacementFor(name) ?? (close is null ? null : $"Did you mean `{close}`?");
+        var message = $"Consul {ConsulVersion.Newest} has no key `{TruncatedText.Truncate(name)}`.";
+        var help = hint ?? "If your Consul is newer and has this key, set it below `agent`.";
         findings.Add(
-            ImportRules.UnknownKey,
-            entry.KeySpan,
-            $"Consul {ConsulVersion.Newest} has no key `{TruncatedText.Truncate(name)}`.",
-            ReplacedKeys.ReplacementFor(name) ?? help
+            new Finding(ImportRules.UnknownKey, Severity.Error, entry.KeySpan, message, help)
+            {
+                FileHelp = hint is null ? "Remove it, unless your Consul is newer and has this key." : null,
+            }
         );
     }
 }

@@ -43,7 +43,7 @@ public sealed partial class FileHelpTests
     }
 
     [GeneratedRegex(
-        @"ConsulGen|consulgen (?!explain)|inventory|install\.sh|\$\{|`((servers|clients)\.)?agent[.`]"
+        @"ConsulGen|consulgen (?!explain|audit)|inventory|install\.sh|\$\{|`((servers|clients)\.)?agent[.`]"
             + @"|`(secrets|firewall|lint\.|consul\.(version|binary)|federation|port_offset|systemd|tls\.clients)"
     )]
     private static partial Regex InventoryTerm();

@@ -23,7 +23,7 @@ internal sealed class ServerCanLoseEntries : LintRule
                 $"{server.Name} can lose configuration entries and sidecars at each start. The workaround for this "
                     + $"bug of Consul {server.Version} {cause}.",
                 $"{help} {Accept}",
-                fileHelp: "Run `consulgen status` after each start of a server. It compares the servers' data."
+                fileHelp: "Run `consulgen audit` after each start of a server. It compares the servers' data."
             );
         }
     }

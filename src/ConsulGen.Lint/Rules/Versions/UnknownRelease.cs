@@ -23,7 +23,8 @@ internal sealed class UnknownRelease : LintRule
                 span,
                 $"Consul {version} is not a known release, so its download may fail.",
                 $"Use the nearest known release, {nearest}. If Consul {version} was released recently, update "
-                    + $"ConsulGen."
+                    + $"ConsulGen.",
+                fileHelp: $"Check the version. The nearest known release is {nearest}."
             );
         else if (!ReleaseLine.CanExist(version))
             report(
