@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -11,6 +12,9 @@ public record CompiledInventory : ResolvedInput
 {
     internal CompiledInventory(Compilation files)
         : base(files) { }
+
+    /// <inheritdoc cref="InventoryDocument.Trees"/>
+    public required IReadOnlyDictionary<SourceText, YamlMapping?> Trees { get; init; }
 
     /// <summary>What the author wrote.</summary>
     public required Inventory Inventory { get; init; }

@@ -75,6 +75,7 @@ public static class InventoryCompiler
         {
             Findings = [.. PrepareForDisplay(reported, parsed, secrets)],
             Suppressed = [.. PrepareForDisplay(suppressed, parsed, secrets)],
+            Trees = document.Trees,
             Inventory = inventory,
             Topology = topology,
             Source = new InventorySource(root, files, secrets.Spans),

@@ -28,10 +28,12 @@ public sealed class FindingSubjects(Compilation input)
     }
 
     /// <summary>The keys that lead to a position. Null if it isn't in the YAML of an inventory.</summary>
-    public ImmutableArray<string>? FindKeys(SourceSpan span) =>
-        span.Source is { } file && input is CompiledInventory && input.YamlFiles.Contains(file)
-            ? ImmutableArray.CreateRange(_keyPaths.GetOrAdd(file, _ => new YamlKeyPaths(file)).Find(span))
-            : null;
+    public ImmutableArray<string>? FindKeys(SourceSpan span)
+    {
+        if (span.Source is not { } file || input is not CompiledInventory inventory || !input.YamlFiles.Contains(file))
+            return null;
+        return [.. _keyPaths.GetOrAdd(file, _ => new YamlKeyPaths(inventory.Trees.GetValueOrDefault(file))).Find(span)];
+    }
 
     /// <summary>The hosts that get the finding's line.</summary>
     internal IEnumerable<Host> FindHosts(Finding finding) => HostsByPosition[HostLines.ToStart(finding.Span)];

@@ -8,11 +8,11 @@ public sealed class YamlKeyPaths
     private readonly (int Line, int Column)[] _positions;
     private readonly KeyPath[] _paths;
 
-    /// <param name="source">If it isn't valid YAML, no position has a key.</param>
-    public YamlKeyPaths(SourceText source)
+    /// <param name="root">The whole file. Without it, no position has a key.</param>
+    public YamlKeyPaths(YamlMapping? root)
     {
         var found = new Dictionary<(int, int), KeyPath>();
-        if (YamlReader.Read(source, new FindingBag()) is { } root)
+        if (root is not null)
             Collect(root, null, found);
         (_positions, _paths) = ([.. found.Keys], [.. found.Values]);
         Array.Sort(_positions, _paths);

@@ -13,10 +13,14 @@ public sealed partial class InventoryDocument(ReferencedFiles files, FindingBag 
     /// <summary>Each base once, after its own bases.</summary>
     private readonly List<(SourceText Source, YamlMapping Root)> _bases = [];
     private readonly HostsFrom _hostsFrom = new(files);
+    private readonly Dictionary<SourceText, YamlMapping?> _trees = [];
     private int _remainingNodes = Limits.Nodes;
 
     /// <summary>The files that <c>extends</c> names, directly or through another base.</summary>
     public IEnumerable<SourceText> Bases => _bases.Select(b => b.Source);
+
+    /// <summary>Each YAML file that was parsed, as it is written. Null for one with a mistake in its syntax.</summary>
+    public IReadOnlyDictionary<SourceText, YamlMapping?> Trees => _trees;
 
     /// <summary>The files that <c>hosts_from</c> names, without the values that it doesn't use.</summary>
     public IEnumerable<SourceText> HostLists => _hostsFrom.Lists;
@@ -68,7 +72,7 @@ public sealed partial class InventoryDocument(ReferencedFiles files, FindingBag 
         if (hasPasted ? document is null : OtherFileFormat.Report(source, document, findings))
             return null;
         findings.Add(syntaxFindings);
-        return document;
+        return _trees[source] = document;
     }
 
     /// <param name="chain">The files that lead to the document, with its own at the end.</param>
