@@ -1,3 +1,4 @@
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
@@ -57,8 +58,7 @@ internal sealed class ImportInput
                 input.Add(path, isNamed: true);
         }
 
-        foreach (var (path, isNamed) in input._waiting)
-            input.Read(path, isNamed);
+        input.ReadAll();
         input._ignored.RemoveAll(path => input._visited.Contains(Path.GetFullPath(path)));
         return input;
     }
@@ -168,15 +168,26 @@ internal sealed class ImportInput
             );
     }
 
-    private void Read(string path, bool isNamed)
+    private void ReadAll()
+    {
+        var results = new FileResult[_waiting.Count];
+        ParallelWork.For(results.Length, i => results[i] = Read(_waiting[i].Path, _waiting[i].IsNamed));
+        foreach (var (result, (path, _)) in results.Zip(_waiting))
+            if (result.Text is { } text)
+                _files.Add(text);
+            else
+                _unread[path] = result.Problem;
+    }
+
+    private static FileResult Read(string path, bool isNamed)
     {
         try
         {
-            _files.Add(InputFile.ReadText(path, Limits.Bytes));
+            return new(InputFile.ReadText(path, Limits.Bytes));
         }
         catch (InputException e) when (!isNamed)
         {
-            _unread[path] = e.Message;
+            return new(null, e.Message);
         }
     }
 }

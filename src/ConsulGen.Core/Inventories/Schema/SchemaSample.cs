@@ -30,6 +30,11 @@ internal sealed class SchemaSample
     {
         switch (node)
         {
+            // The schema doesn't look into these, such as `vars` and the items of a `loop`.
+            case YamlMapping when TakesAnyEntries(schema):
+                return ShortenMapping(new YamlMapping(node.Span, []), schema);
+            case YamlSequence when schema is { Item: null }:
+                return ShortenSequence(new YamlSequence(node.Span, []), itemSchema: null);
             case YamlMapping mapping:
                 return ShortenMapping(mapping, schema);
             case YamlSequence sequence:
@@ -84,6 +89,10 @@ internal sealed class SchemaSample
         _shape.Length = start;
         return null;
     }
+
+    private static bool TakesAnyEntries(JsonSchema? schema) =>
+        schema is { Properties.Count: 0, PatternProperties.Count: 0, RequiredProperties.Count: 0 }
+        && schema is { AllowAdditionalProperties: true, AdditionalPropertiesSchema: null };
 
     /// <summary>Whether two scalars of this kind can get different results.</summary>
     private static bool ReadsValue(JsonSchema schema, ScalarKind kind) =>
