@@ -59,36 +59,12 @@ public static class BundleBuilder
     {
         if (!host.IsManaged)
             return [];
-        return RenderDirectory(host, topology, isForReview).ConvertAll(file =>
+        return new HostPart(host, topology).List(isForReview).ConvertAll(file =>
         {
             var name = file.Path.StartsWith('/') ? "rootfs" + file.Path : file.Path;
             var bundled = new BundleFile($"{host.BundlePath}/{name}", file.Content) { HostMode = file.Mode };
             return FileHeader.AddTo(bundled, topology);
         });
-    }
-
-    /// <summary>
-    /// The files in the directory of a managed host, without the inventory's <c>header</c>. A path is either absolute
-    /// on the host, or a name in that directory.
-    /// </summary>
-    internal static List<HostFile> RenderDirectory(Host host, Topology topology, bool isForReview)
-    {
-        if (host is Agent { Pool: not null } pool)
-            return new PoolImage(pool, topology).ListDirectory();
-        host = InlinePlaintextSecrets(host, topology);
-        var placed = PlacedFiles(host, topology);
-        List<HostFile> files = [SetupScript.Create(host, topology, placed), .. placed];
-        if (!isForReview)
-            files.Insert(0, new HostFile(InstallConf.FileName, InstallConf.Create(host, topology, placed)));
-        // A service with a secret has no file of its own, so a reviewer sees it only in the template.
-        if (host is Agent agent && (!isForReview || SecretSplit.HasSecretService(agent)))
-            if (SecretsTemplate.For(agent, topology).Content is { } template)
-                files.Add(new(SecretsTemplate.FileName, template, "0644", "root", "root")
-                {
-                    Kind = FileKind.Agent,
-                    Effect = FileEffect.Reload,
-                });
-        return files;
     }
 
     /// <summary>The files of all emitters for the host's machine, in ordinal order of paths.</summary>
@@ -122,21 +98,15 @@ public static class BundleBuilder
         bool withConfiguration
     )
     {
-        var canUseCache = !topology.Templates.ReplacesHostFiles && topology.Alike.GroupOf(agent) is not null;
-        if (!canUseCache)
-            return Render(agent, _ => true);
-        var files = Render(agent, emitter => emitter is not ICachedEmitter);
-        var cached = topology.Alike.Share(agent, any => Render(any, emitter => emitter is ICachedEmitter));
-        files.AddRange(cached);
+        var templates = topology.TemplatesFor(agent);
+        var files = new List<HostFile>();
+        foreach (var emitter in EmitterCatalog.Agents.Where(e => withConfiguration || e.Kind != FileKind.Agent))
+            foreach (var file in emitter.Emit(agent, templates))
+                files.Add(AddKind(emitter, file));
+        foreach (var emitter in emitters)
+            foreach (var file in emitter.Emit(agent, topology))
+                files.Add(AddKind(emitter, file));
         return files;
-
-        List<HostFile> Render(Agent target, Func<object, bool> includes) =>
-            [
-                .. EmitterCatalog
-                    .Agents.Where(e => includes(e) && (withConfiguration || e.Kind != FileKind.Agent))
-                    .SelectMany(e => e.Emit(target, topology.TemplatesFor(target)), AddKind),
-                .. emitters.Where(e => includes(e)).SelectMany(e => e.Emit(target, topology), AddKind),
-            ];
     }
 
     private static HostFile AddKind(IFileEmitter emitter, HostFile file) => file with { Kind = emitter.Kind };

@@ -13,7 +13,11 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
 {
     /// <summary>A file that belongs to root.</summary>
     public HostFile(string path, string text, string mode = "0644")
-        : this(path, new Content(text), mode, "root", "root") { }
+        : this(path, new Content(text), mode) { }
+
+    /// <summary>A file that belongs to root.</summary>
+    public HostFile(string path, Content content, string mode = "0644")
+        : this(path, content, mode, "root", "root") { }
 
     /// <summary>What it is for. <see cref="BundleBuilder"/> takes that from the emitter.</summary>
     public FileKind Kind { get; init; } = FileKind.Installation;

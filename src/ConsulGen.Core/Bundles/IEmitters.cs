@@ -10,7 +10,7 @@ internal interface IFileEmitter
     FileKind Kind { get; }
 }
 
-/// <summary>Writes files for the machine of an agent.</summary>
+/// <summary>Writes files that depend only on the agent and the templates.</summary>
 internal interface IAgentEmitter : IFileEmitter
 {
     IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates);
@@ -32,12 +32,6 @@ internal interface IHostEmitter : IFileEmitter
 {
     IEnumerable<HostFile> Emit(Host host, Topology topology);
 }
-
-/// <summary>
-/// Marks an emitter that runs once for each group of <see cref="AlikeAgents"/>. With the built-in templates, its files
-/// must not depend on the agent's name or address.
-/// </summary>
-internal interface ICachedEmitter;
 
 /// <summary>Writes files about the whole topology.</summary>
 internal interface ITopologyEmitter

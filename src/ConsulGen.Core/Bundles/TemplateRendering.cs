@@ -11,15 +11,12 @@ public static class TemplateRendering
     /// <summary>Adds the inventory's templates to the topology, with the variables of each host.</summary>
     public static Topology AddTo(Topology topology, TemplateSet templates)
     {
-        if (templates == TemplateSet.BuiltIn)
-            return topology;
-        if (!templates.ReplacesHostFiles)
-            return topology.With(templates);
-        var hosts = MapValue.Derived(topology.Hosts.Select(host => (host.BundlePath, (Value)ListVariables(host))));
-        return topology.With(templates.WithHosts(hosts));
+        var hosts = templates.ReplacesHostFiles ? topology.Hosts : [];
+        var variables = MapValue.Derived(hosts.Select(host => (host.BundlePath, (Value)ListVariables(host))));
+        return topology.With(templates.WithHosts(variables).WithCache());
     }
 
-    /// <summary>Renders all files with the inventory's templates, so that a build can't fail later.</summary>
+    /// <summary>Renders the inventory's templates for each host, so that a build can't fail later.</summary>
     /// <param name="topology">Must have no errors.</param>
     /// <returns>Whether it found a problem.</returns>
     public static bool ReportProblems(Topology topology, FindingBag findings)
@@ -28,10 +25,18 @@ public static class TemplateRendering
             return false;
         var found = new FindingBag();
         var templates = topology.Templates.ReportingTo(found);
-        var bundle = BundleBuilder.Build(topology.With(templates), isForReview: true);
-        var parts = templates.ReplacesHostFiles ? bundle.Parts : BundleBuilder.PartWithoutHost + 1;
-        for (var part = 0; part < parts; part++)
-            bundle.Part(part);
+        topology = topology.With(templates);
+        if (templates.ReplacesClusterFiles)
+            _ = BundleBuilder.ClusterFiles(topology).ToList();
+        foreach (var host in templates.ReplacesHostFiles ? topology.Managed.Hosts : [])
+        {
+            // Consul's configuration has no template, but setup.sh lists its files.
+            if (templates.IsReplaced(SetupScript.FileName))
+                BundleBuilder.FilesOf(host, topology, isForReview: true);
+            else
+                BundleBuilder.PlacedFiles(host, topology, withCustomFiles: false, withConfiguration: false);
+        }
+
         templates.ReportUnused();
         findings.Add(found);
         return found.Findings.Count > 0;

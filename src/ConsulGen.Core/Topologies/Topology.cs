@@ -19,7 +19,6 @@ public sealed class Topology
     private readonly ConcurrentDictionary<Type, object> _derived = [];
     private readonly Lazy<bool> _usesMesh;
     private readonly Lazy<Topology> _managed;
-    private readonly Lazy<AlikeAgents> _alike;
     private readonly Lazy<RequiredSecrets> _requiredSecrets;
     private readonly Lazy<OrderedDictionary<MachineId, Machine>> _sharedMachines;
 
@@ -40,7 +39,6 @@ public sealed class Topology
             || DistinctConfigs.Any(a => a.Config.At("connect", "enable_mesh_gateway_wan_federation") is not null)
         );
         _managed = new(OnlyManaged);
-        _alike = new(() => new AlikeAgents(this));
         _requiredSecrets = new(() => new RequiredSecrets(this));
         _sharedMachines = new(() => Machine.FindShared(Hosts));
     }
@@ -82,8 +80,6 @@ public sealed class Topology
     /// </summary>
     public ImmutableSortedDictionary<string, SecretDefinition> Secrets { get; init; } =
         ImmutableSortedDictionary<string, SecretDefinition>.Empty;
-
-    public AlikeAgents Alike => _alike.Value;
 
     public Effects Effects => GetOrCreate(topology => new Effects(topology));
 

@@ -16,7 +16,7 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
     // Thousands of hosts have the same callers, each with thousands of addresses, so the results are cached.
     private readonly ConcurrentDictionary<string, CallerChange> _callerChanges = [];
 
-    private readonly ConcurrentDictionary<(AlikeGroup Old, AlikeGroup New), KeyChange> _groupChanges = [];
+    private readonly ConcurrentDictionary<(HostPorts Old, HostPorts New), KeyChange> _portChanges = [];
 
     /// <param name="hasOtherRules">Whether the firewall's files are known to differ.</param>
     /// <returns>Null if nothing shows that the firewall changes.</returns>
@@ -24,7 +24,8 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
     {
         if (old.Firewall is null && next.Firewall is null)
             return null;
-        var key = Describe(old, next);
+        var pair = (HostPorts.FromHost(old, oldTopology), HostPorts.FromHost(next, newTopology));
+        var key = _portChanges.GetOrAdd(pair, ports => ComparePorts(ports.Old, ports.New));
         if (key.Note is not null)
             return key;
         var isChanged = hasOtherRules || old.Firewall?.Tool != next.Firewall?.Tool;
@@ -32,20 +33,12 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
     }
 
     /// <summary>Describes the ports that open or close. The note is null if the same ports stay open.</summary>
-    private KeyChange Describe(Host old, Host next)
+    private KeyChange ComparePorts(HostPorts old, HostPorts next)
     {
-        // Similar hosts share one comparison.
-        if (oldTopology.Alike.GroupOf(old) is not { } before || newTopology.Alike.GroupOf(next) is not { } after)
-            return ComparePorts(old, next);
-        return _groupChanges.GetOrAdd((before, after), pair => ComparePorts(pair.Old.Common, pair.New.Common));
-    }
-
-    private KeyChange ComparePorts(Host old, Host next)
-    {
-        var was = old.Firewall?.Tool.ToString().ToLowerInvariant();
-        var becomes = next.Firewall?.Tool.ToString().ToLowerInvariant();
-        var before = CallersByPort(old, oldTopology);
-        var after = CallersByPort(next, newTopology);
+        var was = old.Tool?.ToString().ToLowerInvariant();
+        var becomes = next.Tool?.ToString().ToLowerInvariant();
+        var before = CallersByPort(old);
+        var after = CallersByPort(next);
         var sentences =
             from port in before.Concat(after).Select(p => p.Key).Distinct()
             let change = CompareCallers([.. before[port]], [.. after[port]], $"{old.Datacenter} {next.Datacenter}")
@@ -66,10 +59,10 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
     /// Lists the callers outside the inventory that lose access. Hosts of the inventory can't lose it, because the
     /// firewall follows their addresses.
     /// </summary>
-    private IEnumerable<LockedOutCaller> ListLockedOut(Host old, Host next)
+    private static IEnumerable<LockedOutCaller> ListLockedOut(HostPorts old, HostPorts next)
     {
-        var remaining = newTopology.Effects.Reach.OpenPortsOf(next).ToLookup(port => port.Name);
-        foreach (var port in oldTopology.Effects.Reach.OpenPortsOf(old).Where(port => remaining.Contains(port.Name)))
+        var remaining = next.Open.ToLookup(port => port.Name);
+        foreach (var port in old.Open.Where(port => remaining.Contains(port.Name)))
         {
             var callers = remaining[port.Name].SelectMany(c => c.From).ToList();
             if (callers.Exists(c => c.IsAnyone))
@@ -88,9 +81,9 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
     private static IEnumerable<string> ListPublicPorts(ILookup<string, Callers> ports) =>
         ports.Where(port => port.Any(callers => callers.IncludesInternet)).Select(port => port.Key);
 
-    private static ILookup<string, Callers> CallersByPort(Host host, Topology topology) =>
-        (host.Firewall is null ? [] : topology.Effects.Reach.OpenPortsOf(host))
-            .SelectMany(port => port.From, (port, callers) => (port.Ports, callers))
+    private static ILookup<string, Callers> CallersByPort(HostPorts host) =>
+        host
+            .Open.SelectMany(port => port.From, (port, callers) => (port.Ports, callers))
             .ToLookup(p => p.Ports, p => p.callers);
 
     /// <param name="datacenters">Part of the cache's key, because a name such as "servers" depends on them.</param>
@@ -123,6 +116,15 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
             .Except(others.SelectMany(c => c.Sources))
             .Where(source => !accepted.Contains(source));
         return HostNames.Short(sources.Select(source => accepted.Overlaps(source) ? "the rest of " + source : source));
+    }
+
+    /// <summary>All that a comparison reads of one host. Without a firewall, it has no tool and no ports.</summary>
+    private sealed record HostPorts(string Datacenter, FirewallTool? Tool, EquatableList<OpenPort> Open)
+    {
+        public static HostPorts FromHost(Host host, Topology topology) =>
+            host.Firewall is { Tool: var tool }
+                ? new(host.Datacenter, tool, [.. topology.Effects.Reach.OpenPortsOf(host)])
+                : new(host.Datacenter, null, []);
     }
 
     /// <summary>For whom one port is opened and closed, in words. Empty for nobody.</summary>

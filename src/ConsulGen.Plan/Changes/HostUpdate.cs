@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
@@ -55,9 +54,6 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
 
     private readonly FirewallDifference _firewalls = new(before, after);
     private readonly List<KeyChange> _templates = TopologyDifference.CompareTemplates(before, after);
-
-    /// <summary>If the same keys change for similar agents, the same files change.</summary>
-    private readonly ConcurrentDictionary<AlikeChange, ImmutableArray<ChangedFile>> _ofAlike = [];
 
     /// <summary>Compares two versions of one host.</summary>
     /// <param name="settings">The changes of the host's own settings.</param>
@@ -122,7 +118,8 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
     private void AddIndirectCauses(Host old, Host next, ImmutableArray<ChangedFile> files, List<KeyChange> keys)
     {
         // Any template can be the reason why a host's files differ, so all changed templates are added to its keys.
-        if (after.Templates != before.Templates && next.IsManaged && files.Any(FileCauses.ComesFromTemplate))
+        var hasOwnTemplates = before.Templates.IsCustomized || after.Templates.IsCustomized;
+        if (hasOwnTemplates && next.IsManaged && files.Any(FileCauses.ComesFromTemplate))
             keys.AddRange(_templates.Count > 0 ? _templates : CompareVariables(old, next));
 
         var restartsForUnit = files.Any(file => file is { Kind: FileKind.Unit, Effect: FileEffect.Restart });
@@ -154,35 +151,8 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
             };
     }
 
-    private ImmutableArray<ChangedFile> CompareFiles(Host old, Host next, ImmutableArray<KeyChange> keys)
-    {
-        if (!withFiles || before == after || (!next.IsManaged && keys.IsEmpty))
-            return [];
-        // A user's template can treat similar agents differently, and an address can decide whether an agent restarts.
-        var hasOwnTemplates = before.Templates.ReplacesHostFiles || after.Templates.ReplacesHostFiles;
-        if (hasOwnTemplates || keys.Any(key => AlikeAgents.OwnKeys.Contains(key.Path)))
-            return Compare();
-        if (before.Alike.GroupOf(old) is not { } oldGroup || after.Alike.GroupOf(next) is not { } newGroup)
-            return Compare();
-        var (oldAgent, newAgent) = ((Agent)old, (Agent)next);
-        if (oldAgent.Apps.Concat(newAgent.Apps).Any(app => app.HasOwnFiles))
-            return Compare();
-        // The members of a group can have different services, whose files matter as soon as anything changes.
-        var isUnchanged = keys.IsEmpty && oldAgent.Services.SequenceEqual(newAgent.Services, AlikeAgents.AreEqual);
-        var change = new AlikeChange(oldGroup, newGroup, string.Join('\n', keys.Select(key => key.Path)));
-        if (!isUnchanged)
-            change = change with { OldServices = oldAgent.DeclaredServices, NewServices = newAgent.DeclaredServices };
-        return _ofAlike.GetOrAdd(change, _ => Compare());
-
-        ImmutableArray<ChangedFile> Compare() => HostEffects.CompareFiles(old, _renamed, next, after);
-    }
-
-    /// <summary>Services are compared by reference, because the hosts of an inventory's group share theirs.</summary>
-    private readonly record struct AlikeChange(
-        AlikeGroup Old,
-        AlikeGroup New,
-        string Keys,
-        MapValue? OldServices = null,
-        MapValue? NewServices = null
-    );
+    private ImmutableArray<ChangedFile> CompareFiles(Host old, Host next, ImmutableArray<KeyChange> keys) =>
+        !withFiles || before == after || (!next.IsManaged && keys.IsEmpty)
+            ? []
+            : HostEffects.CompareFiles(old, _renamed, next, after);
 }

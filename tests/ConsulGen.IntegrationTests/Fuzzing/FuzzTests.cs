@@ -22,24 +22,6 @@ public sealed class FuzzTests
         Assert.True(built > Fuzz.Count / 20, $"only {built} of {Fuzz.Count} were built");
     }
 
-    /// <summary>A copy of a host shares no work with others.</summary>
-    [Fact]
-    public void sharing_work_changes_no_file()
-    {
-        var shared = 0;
-        Fuzz.Check(seed => new RandomInventory(seed).Text(), (_, text) =>
-        {
-            if (Compile(text) is not CompiledInventory { HasErrors: false, Topology: { } topology })
-                return;
-            foreach (var agent in topology.Agents.Where(a => topology.Alike.GroupOf(a) is not null))
-            {
-                Assert.Equal(BundleBuilder.FilesOf(agent with { }, topology), BundleBuilder.FilesOf(agent, topology));
-                shared++;
-            }
-        });
-        Assert.True(shared > Fuzz.Count / 20, $"only {shared} hosts shared their work");
-    }
-
     [Fact]
     public void a_fix_causes_no_new_error() => Fuzz.Check(RandomInventory.Broken, (_, text) =>
         {

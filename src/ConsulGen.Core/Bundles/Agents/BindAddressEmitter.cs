@@ -19,7 +19,8 @@ internal sealed class BindAddressEmitter : IAgentEmitter
         var units = agent.Install.UnitDir;
         var name = model.Name;
         var dropIn = IniFile.Parse(templates.Render("bind-address-drop-in.conf", Systemd.Argument, model));
-        dropIn.Append(Service, SetVariable(SystemdEmitter.Render(agent, templates), model.Variable));
+        var unit = UnitInputs.FromAgent(agent, templates).RenderLines(templates);
+        dropIn.Append(Service, SetVariable(unit, model.Variable));
         return
         [
             Render($"{units}/{name}.socket", "bind-address.socket") with

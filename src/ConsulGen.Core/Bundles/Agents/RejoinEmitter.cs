@@ -1,5 +1,6 @@
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -8,7 +9,7 @@ namespace ConsulGen.Core.Bundles;
 /// Writes the service that brings a client back after it has lost all servers. Consul uses <c>retry_join</c> only at
 /// its start, and gossip reconnects only to failed members that still have their address (tried with 1.21.4).
 /// </summary>
-internal sealed class RejoinEmitter : IAgentEmitter, ICachedEmitter
+internal sealed class RejoinEmitter : IAgentEmitter
 {
     public FileKind Kind => FileKind.Rejoin;
 
@@ -16,48 +17,53 @@ internal sealed class RejoinEmitter : IAgentEmitter, ICachedEmitter
     {
         if (!agent.HasRejoinUnit)
             yield break;
-        var model = new RejoinModel(agent, HttpApi.FromAgent(agent)!);
+        var model = RejoinModel.FromAgent(agent);
         var name = $"{model.Unit}-rejoin.service";
         var unit = new ExtraUnit(name, ExtraUnitKind.Dedicated);
-        yield return new HostFile(model.Script, templates.Render("rejoin.sh", Shell.Word, model), "0755")
+        yield return new HostFile(model.Script, templates.RenderOnce("rejoin.sh", Shell.Word, model), "0755")
         {
             ExtraUnit = unit,
         };
-        var text = templates.Render("rejoin.service", Systemd.Argument, model);
+        var text = templates.RenderOnce("rejoin.service", Systemd.Argument, model);
         yield return new HostFile($"{agent.Install.UnitDir}/{name}", text) { ExtraUnit = unit };
     }
 }
 
-internal sealed class RejoinModel(Agent agent, HttpApi api) : ITemplateModel
+/// <param name="Mounts">See <see cref="RequiredMounts"/>.</param>
+/// <param name="ReusesName">See <see cref="Pool.ReusesNames"/>.</param>
+/// <param name="ApiOptions">The options with which <c>consul</c> reaches this agent.</param>
+/// <param name="Servers"><c>HOST/PORT</c> for each entry of <c>retry_join</c>. Empty if only Consul can resolve
+/// one.</param>
+internal sealed record RejoinModel(
+    string Unit,
+    string User,
+    string Binary,
+    string Script,
+    EquatableList<string> Mounts,
+    bool IsPool,
+    bool ReusesName,
+    EquatableList<string> ApiOptions,
+    EquatableList<string> Servers
+) : ITemplateModel
 {
-    public string Unit => agent.Install.Unit;
+    public static RejoinModel FromAgent(Agent agent) =>
+        new(
+            agent.Install.Unit,
+            agent.Install.User,
+            agent.Install.Binary,
+            $"{agent.ScriptDir}/{agent.Install.Unit}-rejoin",
+            [.. RequiredMounts.ListFor(agent, agent.ScriptDir)],
+            IsPool: agent.Pool is not null,
+            ReusesName: agent.Pool is { ReusesNames: true },
+            [.. HttpApi.FromAgent(agent)!.Options()],
+            [.. ListServers(agent)]
+        );
 
-    public string User => agent.Install.User;
-
-    public string Binary => agent.Install.Binary;
-
-    public string Script => $"{agent.ScriptDir}/{Unit}-rejoin";
-
-    /// <inheritdoc cref="RequiredMounts"/>
-    public IEnumerable<string> Mounts => RequiredMounts.ListFor(agent, agent.ScriptDir);
-
-    public bool IsPool => agent.Pool is not null;
-
-    /// <inheritdoc cref="Pool.ReusesNames"/>
-    public bool ReusesName => agent.Pool is { ReusesNames: true };
-
-    /// <summary>The options with which <c>consul</c> reaches this agent.</summary>
-    public IEnumerable<string> ApiOptions => api.Options();
-
-    /// <summary><c>HOST/PORT</c> for each entry of <c>retry_join</c>. Empty if only Consul can resolve one.</summary>
-    public IEnumerable<string> Servers
+    private static IEnumerable<string> ListServers(Agent agent)
     {
-        get
-        {
-            var entries = agent.RetryJoin!.Items.Select(JoinEntry.Parse).ToList();
-            if (entries.Contains(null))
-                return [];
-            return entries.Select(entry => $"{entry!.Value.Host}/{entry.Value.Port ?? agent.Ports.SerfLan.Number}");
-        }
+        var entries = agent.RetryJoin!.Items.Select(JoinEntry.Parse).ToList();
+        if (entries.Contains(null))
+            return [];
+        return entries.Select(entry => $"{entry!.Value.Host}/{entry.Value.Port ?? agent.Ports.SerfLan.Number}");
     }
 }

@@ -7,7 +7,9 @@ namespace ConsulGen.Core.Bundles;
 /// The lines that keep an agent from starting without its secrets or its backups. They are added last, so that no
 /// template or override removes them. Consul itself refuses to start without its certificates.
 /// </summary>
-public static class StartGuards
+/// <param name="SecretsFile">The file without which the agent must not start. Null if it needs none.</param>
+/// <param name="Timer">The unit that schedules the backups. Null without backups.</param>
+public sealed record StartGuards(string? SecretsFile, string? Timer)
 {
     private const string Service = "Service";
     private const string TestFile = "/usr/bin/test -s ";
@@ -29,14 +31,23 @@ public static class StartGuards
             _ => false,
         };
 
-    internal static void AddToUnit(IniFile unit, Agent agent)
+    /// <remarks>The boot script of a pool starts the agent only when it has its secrets.</remarks>
+    internal static StartGuards FromAgent(Agent agent) =>
+        new(
+            agent.Pool is null && SecretSplit.HasSecretsFile(agent) ? AgentPaths.SecretsFile(agent) : null,
+            agent.ActiveBackup is not null && HttpApi.FromAgent(agent) is not null
+                ? agent.Install.Unit + BackupTimer
+                : null
+        );
+
+    internal void AddToUnit(IniFile unit)
     {
-        if (agent.ActiveBackup is not null && HttpApi.FromAgent(agent) is not null)
-            unit.Append("Unit", [IniLine.CreateDirective("Unit", "Wants", agent.Install.Unit + BackupTimer)]);
-        if (!NeedsTest(agent) || unit.Find(Service, "ExecStart") is not [var start, ..])
+        if (Timer is not null)
+            unit.Append("Unit", [IniLine.CreateDirective("Unit", "Wants", Timer)]);
+        if (SecretsFile is null || unit.Find(Service, "ExecStart") is not [var start, ..])
             return;
         // Unlike an Assert, a failed command is repeated, so the file may arrive later in the boot.
-        var test = TestFile + Systemd.Argument(AgentPaths.SecretsFile(agent));
+        var test = TestFile + Systemd.Argument(SecretsFile);
         IniLine[] lines =
         [
             IniLine.CreateComment(Service, NeedsSecrets),
@@ -49,17 +60,14 @@ public static class StartGuards
             unit.InsertBefore(start, lines);
     }
 
-    internal static void AddToProgram(IniFile file, string section, Agent agent)
+    internal void AddToProgram(IniFile file, string section)
     {
-        if (!NeedsTest(agent) || file.Find(section, "command") is not [.., var command])
+        if (SecretsFile is null || file.Find(section, "command") is not [.., var command])
             return;
         // Unlike test, grep names a missing file in the log.
-        var path = Supervisor.CommandWord(AgentPaths.SecretsFile(agent));
+        var path = Supervisor.CommandWord(SecretsFile);
         var guarded = $"/bin/sh -c 'grep -q . \"$0\" && exec \"$@\"' {path} {command.Setting!.Value.Value}";
         var comment = IniLine.CreateComment(section, NeedsSecrets);
         file.Replace(section, "command", [comment, IniLine.CreateDirective(section, "command", guarded)]);
     }
-
-    /// <summary>The boot script of a pool starts the agent only when it has its secrets.</summary>
-    private static bool NeedsTest(Agent agent) => agent.Pool is null && SecretSplit.HasSecretsFile(agent);
 }

@@ -32,7 +32,7 @@ internal sealed class SupervisorEmitter : IAgentEmitter
         Supervisor.Override(file, section, agent.Supervisor.Without("conf_dir"));
         var variables = agent.Variables.Select(variable => Supervisor.Assignment(variable.Name, variable.Text));
         Supervisor.AddVariables(file, section, [.. variables]);
-        StartGuards.AddToProgram(file, section, agent);
+        StartGuards.FromAgent(agent).AddToProgram(file, section);
         return [HostFile.CreateUnit(agent.SupervisorFile, file)];
     }
 }

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -26,15 +27,19 @@ public sealed record AppFile(App App, HostFile File, string Action)
     public static IEnumerable<AppFile> FindChanged(Agent old, Topology before, Agent next, Topology after) =>
         ListFor(next, after).ExceptBy(ListFor(old, before).Select(f => f.File), f => f.File);
 
-    public static IEnumerable<AppFile> ListFor(Agent agent, Topology topology)
+    public static IEnumerable<AppFile> ListFor(Agent agent, Topology topology) =>
+        agent.Apps.IsEmpty ? [] : ListFor(agent, topology.RequiredSecrets.For(agent), topology.TemplatesFor(agent));
+
+    /// <param name="secrets">Those that the host gets.</param>
+    internal static IEnumerable<AppFile> ListFor(Agent agent, IEnumerable<SecretCopy> secrets, TemplateSet templates)
     {
         foreach (var app in agent.Apps)
         {
-            var variables = AppTemplates.ListVariables(app, agent, topology);
+            var variables = AppTemplates.ListVariables(app, agent, secrets);
             foreach (var (name, _, value) in app.Files.Entries)
             {
                 var path = $"{app.DirectoryOn(agent)}/{name}";
-                var text = AppTemplates.RenderFile(app, name, variables, topology.TemplatesFor(agent));
+                var text = AppTemplates.RenderFile(app, name, variables, templates);
                 var isOwn = app.OwnFiles.ContainsKey(name);
                 var file = new HostFile(path, text);
                 // Only an Envoy has a unit. Its file belongs to root, and other files with secrets to the app's user.

@@ -20,7 +20,10 @@ public static class AppTemplates
                 if (app.OwnPolicy is { } policy)
                     CheckOnce(policy, () => app.ReadOwnRules(agent, findings));
                 foreach (var (name, file) in app.OwnFiles)
-                    CheckOnce(file, () => CheckFile(name, file, ListVariables(app, agent, topology), findings));
+                {
+                    var variables = ListVariables(app, agent, topology.RequiredSecrets.For(agent));
+                    CheckOnce(file, () => CheckFile(name, file, variables, findings));
+                }
             }
 
         void CheckOnce(AppTemplate template, Action check)
@@ -33,8 +36,8 @@ public static class AppTemplates
         }
     }
 
-    internal static MapValue ListVariables(App app, Agent agent, Topology topology) =>
-        app.Variables(agent, hasToken: topology.RequiredSecrets.For(agent).Any(copy => copy.Name == app.SecretName));
+    internal static MapValue ListVariables(App app, Agent agent, IEnumerable<SecretCopy> secrets) =>
+        app.Variables(agent, hasToken: secrets.Any(copy => copy.Name == app.SecretName));
 
     /// <param name="name">A key of <see cref="App.Files"/>.</param>
     /// <returns>Empty if the host doesn't get the file.</returns>

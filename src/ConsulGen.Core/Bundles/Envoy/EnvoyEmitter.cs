@@ -1,5 +1,6 @@
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -13,24 +14,29 @@ internal sealed class EnvoyEmitter : IAgentEmitter
         from app in agent.Apps
         let unit = ExtraUnit.ForApp(app, agent)
         where unit is not null
-        let text = templates.Render("envoy.service", Systemd.Argument, new EnvoyModel(agent, app))
+        let text = templates.RenderOnce("envoy.service", Systemd.Argument, EnvoyModel.FromApp(app, agent))
         select new HostFile($"{agent.Install.UnitDir}/{unit.Name}", text) { ExtraUnit = unit };
 }
 
-internal sealed class EnvoyModel(Agent agent, App app) : ITemplateModel
+/// <param name="Mounts">See <see cref="RequiredMounts"/>.</param>
+internal sealed record EnvoyModel(
+    string AgentUnit,
+    string Binary,
+    string EnvironmentFile,
+    EquatableList<string> Mounts,
+    string ProxyId,
+    int AdminPort,
+    bool BindsLowPorts
+) : ITemplateModel
 {
-    public string AgentUnit => agent.Install.Unit;
-
-    public string Binary => agent.Install.Binary;
-
-    public string EnvironmentFile => app.DirectoryOn(agent) + "/consul.env";
-
-    /// <inheritdoc cref="RequiredMounts"/>
-    public IEnumerable<string> Mounts => RequiredMounts.List(RequiredMounts.ParentOf(Binary), app.DirectoryOn(agent));
-
-    public string ProxyId => app.Settings.Text("proxy_id")!;
-
-    public int AdminPort => app.Settings.Number("admin_port") ?? 0;
-
-    public bool BindsLowPorts => app.Settings.Flag("binds_low_ports") is true;
+    public static EnvoyModel FromApp(App app, Agent agent) =>
+        new(
+            agent.Install.Unit,
+            agent.Install.Binary,
+            app.DirectoryOn(agent) + "/consul.env",
+            [.. RequiredMounts.List(RequiredMounts.ParentOf(agent.Install.Binary), app.DirectoryOn(agent))],
+            app.Settings.Text("proxy_id")!,
+            app.Settings.Number("admin_port") ?? 0,
+            app.Settings.Flag("binds_low_ports") is true
+        );
 }

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
@@ -11,7 +9,7 @@ namespace ConsulGen.Core.Bundles;
 /// Writes a host's firewall. It only affects Consul's ports, so it locks nobody out, and works together with the host's
 /// other rules.
 /// </summary>
-internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
+internal sealed class FirewallEmitter : IHostEmitter
 {
     /// <summary>firewalld's limit, because it creates chains with this name.</summary>
     private const int LongestPolicyName = 17;
@@ -26,10 +24,11 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
         List<Host> hosts = [host];
         if (host is LoadBalancer)
             hosts = [.. topology.Managed.MachineOf(host).LoadBalancers.Where(b => b.Firewall?.Tool == tool)];
+        var templates = topology.TemplatesFor(hosts[0]);
         var unit = new FirewallUnit(host);
         var protectedUnit = host is LoadBalancer balancer ? balancer.Kind.Unit : host.Unit;
         var model = new FirewallUnitModel(
-            string.Join(" and ", hosts.Select(h => $"{h.Name} of {h.Datacenter}")),
+            Hosts: "",
             unit.Name,
             protectedUnit,
             unit.Service ?? (tool == FirewallTool.Firewalld ? "firewalld" : "ufw"),
@@ -39,8 +38,9 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
             IsShared: protectedUnit == BalancerSoftware.Nginx.Unit,
             HasWatcher: host.Keeps(OptionalFiles.NftablesWatch)
         );
-        var rules = topology.GetOrCreate(t => new FirewallRules(t)).Render(tool, hosts, model);
-        yield return new HostFile(model.RulesFile, rules, tool == FirewallTool.Ufw ? "0755" : "0644")
+        var rules = FirewallRules.FromHosts(hosts, topology);
+        var text = templates.RenderOnce(rules with { Hosts = NameHostsFor(rules.Template) });
+        yield return new HostFile(model.RulesFile, text, tool == FirewallTool.Ufw ? "0755" : "0644")
         {
             ExtraUnit = ExtraUnit.ForFirewall(host),
         };
@@ -57,7 +57,7 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
         if (tool == FirewallTool.Firewalld)
         {
             var policy = new FirewalldScriptModel(Describe(host).Name);
-            var script = topology.TemplatesFor(hosts[0]).Render("firewalld.sh", Shell.Word, policy);
+            var script = templates.RenderOnce("firewalld.sh", Shell.Word, policy);
             yield return new HostFile(unit.Script!, script, "0755");
         }
 
@@ -68,7 +68,13 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
         }
 
         HostFile Render(string path, string name) =>
-            new(path, topology.TemplatesFor(hosts[0]).Render(name, Systemd.Argument, model));
+            new(path, templates.RenderOnce(name, Systemd.Argument, model with { Hosts = NameHostsFor(name) }));
+
+        // No built-in template names the hosts, so that they can share their files.
+        string NameHostsFor(string template) =>
+            templates.OwnTemplateUses(template, "hosts")
+                ? string.Join(" and ", hosts.Select(h => $"{h.Name} of {h.Datacenter}"))
+                : "";
     }
 
     /// <summary>The name of the host's rules in its firewall, and their file.</summary>
@@ -111,94 +117,4 @@ internal sealed record FirewalldScriptModel(string Name) : ITemplateModel
 {
     /// <summary>A priority of rich rules from -32000 to -2001, which tells the agents of a machine apart.</summary>
     public int Priority => -32000 + (Convert.ToInt32(new Content(Name).Hash[..6], 16) % 30000);
-}
-
-/// <summary>
-/// The firewall rules of a topology's hosts. They are long, because they contain the addresses of all agents, and
-/// thousands of hosts have the same ones. So a built-in template is rendered only once for all of these.
-/// </summary>
-internal sealed class FirewallRules(Topology topology)
-{
-    private readonly Connections _connections = Connections.ForTopology(topology);
-    private readonly ConcurrentDictionary<Rules, string> _texts = [];
-
-    /// <param name="hosts">Of one machine, with the same firewall.</param>
-    public string Render(FirewallTool tool, List<Host> hosts, FirewallUnitModel unit)
-    {
-        var openPorts = hosts.SelectMany(_connections.OpenPortsOf);
-        // In nftables, one table can't accept what another drops. So also accept the callers of other hosts that
-        // use the same port on this machine. The other firewalls only have rules that accept.
-        if (tool == FirewallTool.Nftables)
-            openPorts = openPorts.Concat(hosts.SelectMany(_connections.OpenPortsBeside));
-        var peers = Network.Aggregate(hosts.SelectMany(PeersOf)).ToList();
-        var rules = new Rules(tool, unit.Name, new OpenPortList([.. openPorts]));
-        var templates = topology.TemplatesFor(hosts[0]);
-        var canShare = peers.Count == 0 && !templates.IsReplaced(TemplateOf(tool));
-        // Only a template from the inventory can use the names of the hosts.
-        return canShare
-            ? _texts.GetOrAdd(rules, _ => RenderRules(templates, rules, hostNames: "", peers))
-            : RenderRules(templates, rules, unit.Hosts, peers);
-    }
-
-    private static string RenderRules(TemplateSet templates, Rules rules, string hostNames, List<string> peers)
-    {
-        Func<string, string> escape = rules.Tool switch
-        {
-            FirewallTool.Nftables => Escapes.Word,
-            FirewallTool.Firewalld => Escapes.Xml,
-            _ => Shell.Word,
-        };
-        var model = new FirewallModel(hostNames, rules.Name, rules.Open.Ports, peers);
-        return templates.Render(TemplateOf(rules.Tool), escape, model);
-    }
-
-    private static string TemplateOf(FirewallTool tool) =>
-        tool switch
-        {
-            FirewallTool.Nftables => "nftables.nft",
-            FirewallTool.Firewalld => "firewalld.xml",
-            _ => "ufw.sh",
-        };
-
-    /// <summary>
-    /// Other machines with the same shared address, which announce themselves by VRRP.
-    /// </summary>
-    private IEnumerable<string> PeersOf(Host host) =>
-        host is LoadBalancer balancer
-            ? topology.SharingVip(balancer).Where(b => b.MachineId != balancer.MachineId).Select(b => b.Address)
-            : [];
-
-    /// <summary>What many hosts have in common.</summary>
-    private readonly record struct Rules(FirewallTool Tool, string Name, OpenPortList Open);
-
-    /// <summary>Equal if the same ports are open to the same callers.</summary>
-    private readonly record struct OpenPortList(ImmutableArray<OpenPort> Ports)
-    {
-        public bool Equals(OpenPortList other) =>
-            Ports.AsSpan().SequenceEqual(other.Ports.AsSpan(), OpenPortComparer.Instance);
-
-        public override int GetHashCode()
-        {
-            var hash = new HashCode();
-            foreach (var port in Ports)
-                hash.Add(port, OpenPortComparer.Instance);
-            return hash.ToHashCode();
-        }
-    }
-
-    private sealed class OpenPortComparer : IEqualityComparer<OpenPort>
-    {
-        public static readonly OpenPortComparer Instance = new();
-
-        public bool Equals(OpenPort? x, OpenPort? y) =>
-            x is not null
-            && y is not null
-            && x.Port == y.Port
-            && x.LastPort == y.LastPort
-            && x.Udp == y.Udp
-            // Comparing references is enough, because a topology has one object for each group of callers.
-            && x.From.AsSpan().SequenceEqual(y.From.AsSpan(), ReferenceEqualityComparer.Instance);
-
-        public int GetHashCode(OpenPort port) => HashCode.Combine(port.Port, port.LastPort, port.Udp, port.From.Length);
-    }
 }

@@ -14,9 +14,9 @@ internal sealed class FinishedFiles(Agent agent, Topology topology, Dictionary<s
     /// <summary>Whether the agent uses a secret that only its host has. Only install.sh can read that.</summary>
     public static bool NeedsSecretOfHost(Agent agent, Topology topology) =>
         agent.Secrets.Values.Any(secret => secret.Source == SecretSource.File)
-        && SecretsTemplate
-            .For(agent, topology)
-            .Names.Where(name => agent.Secrets[name].Source != SecretSource.Literal)
+        && SecretSplit
+            .ListNames(agent)
+            .Where(name => agent.Secrets[name].Source != SecretSource.Literal)
             .Except(topology.RequiredSecrets.For(agent).Select(copy => copy.Name))
             .Any();
 

@@ -30,51 +30,26 @@ public static class HostEffects
     /// The files in a host's directory of the bundle, by <see cref="ChangedFile.Path"/>. An unmanaged host has no
     /// directory, and gets the files that ConsulGen would put on it.
     /// </summary>
-    public static Dictionary<string, HostFile> ListFiles(Host host, Topology topology)
-    {
-        var files = host.IsManaged
-            ? BundleBuilder.RenderDirectory(host, topology, isForReview: false)
-            : BundleBuilder.PlacedFiles(BundleBuilder.InlinePlaintextSecrets(host, topology), topology);
-        return files.ToDictionary(file => file.Path);
-    }
+    public static Dictionary<string, HostFile> ListFiles(Host host, Topology topology) =>
+        new HostPart(host, topology).List(isForReview: false).ToDictionary(file => file.Path);
 
-    /// <summary>The files that differ, in ordinal order of paths.</summary>
-    public static ImmutableArray<ChangedFile> CompareFiles(Host old, Topology before, Host next, Topology after)
-    {
-        var oldFiles = ListFiles(old, before);
-        var newFiles = ListFiles(next, after);
-        var changed = ImmutableArray.CreateBuilder<ChangedFile>();
-        foreach (var path in oldFiles.Keys.Union(newFiles.Keys).Order(StringComparer.Ordinal))
-        {
-            var oldFile = oldFiles.GetValueOrDefault(path);
-            var newFile = newFiles.GetValueOrDefault(path);
-            if (oldFile == newFile)
-                continue;
-            var kind = (newFile ?? oldFile)!.Kind;
-            var effect = HostFile.FindEffect(oldFile, newFile);
-            var isInImage = next.Pool is not null && kind != FileKind.PoolPorts;
-            if (isInImage || (kind == FileKind.Agent && ChangesRestartHash(old, before, next, after)))
-                effect = FileEffect.Restart;
-            changed.Add(new ChangedFile(path, kind, effect) { IsRemoved = newFile is null });
-        }
-
-        return changed.ToImmutable();
-    }
+    /// <summary>
+    /// The files that differ, in ordinal order of paths. <c>install.conf</c> and <c>setup.sh</c> describe the others,
+    /// so they count only if they change alone.
+    /// </summary>
+    public static ImmutableArray<ChangedFile> CompareFiles(Host old, Topology before, Host next, Topology after) =>
+        old is Agent oldAgent && next is Agent newAgent && HaveSameInputs(oldAgent, before, newAgent, after)
+            ? []
+            : RenderAndCompare(old, before, next, after);
 
     /// <summary>The lines of the agent's systemd unit that affect the running agent.</summary>
     public static ListValue ListDirectives(Agent agent, Topology topology)
     {
-        var canShare = !topology.Templates.ReplacesHostFiles;
-        return canShare ? topology.Alike.Share(agent, Read).Lines : Read(agent).Lines;
-
-        Directives Read(Agent target)
-        {
-            var units = new SystemdEmitter().Emit(target, topology.TemplatesFor(target));
-            var lines = units.SelectMany(unit => unit.Directives!.Split('\n'));
-            if (RaftReplay.CanUseSocket(target))
-                lines = lines.Append($"Environment={new BindAddressModel(target).Variable}");
-            return new(ListValue.From(lines));
-        }
+        var units = new SystemdEmitter().Emit(agent, topology.TemplatesFor(agent));
+        var lines = units.SelectMany(unit => unit.Directives!.Split('\n'));
+        if (RaftReplay.CanUseSocket(agent))
+            lines = lines.Append($"Environment={new BindAddressModel(agent).Variable}");
+        return ListValue.From(lines);
     }
 
     /// <summary>Whether only <c>install.sh</c> reads this file of a host, so that a bundle can lack it.</summary>
@@ -100,16 +75,51 @@ public static class HostEffects
         }
     }
 
+    /// <summary>
+    /// Whether an agent keeps its files, without rendering most of them. An <see cref="IAgentEmitter"/> sees only the
+    /// agent and its templates, and the descriptions also see the <see cref="ClusterFacts"/>.
+    /// </summary>
+    internal static bool HaveSameInputs(Agent old, Topology before, Agent next, Topology after) =>
+        AgentComparison.AreEqual(old, next)
+        && before.TemplatesFor(old).IsSameAs(after.TemplatesFor(next))
+        && ClusterFacts.ForAgent(old, before) == ClusterFacts.ForAgent(next, after)
+        && EmitterCatalog.Hosts.All(emitter => emitter.Emit(old, before).SequenceEqual(emitter.Emit(next, after)));
+
+    /// <inheritdoc cref="CompareFiles"/>
+    internal static ImmutableArray<ChangedFile> RenderAndCompare(Host old, Topology before, Host next, Topology after)
+    {
+        var (oldPart, newPart) = (new HostPart(old, before), new HostPart(next, after));
+        var changed = Compare(oldPart.ListContent(isForReview: false), newPart.ListContent(isForReview: false));
+        if (changed.Count == 0)
+            changed = Compare(oldPart.ListDescriptions(false), newPart.ListDescriptions(false));
+        var hasNewHash = changed.Exists(f => f.Kind == FileKind.Agent) && ChangesRestartHash(old, before, next, after);
+        return [.. changed.Select(file => Restarts(file) ? file with { Effect = FileEffect.Restart } : file)];
+
+        bool Restarts(ChangedFile file) =>
+            (next.Pool is not null && file.Kind != FileKind.PoolPorts) || (file.Kind == FileKind.Agent && hasNewHash);
+    }
+
+    private static List<ChangedFile> Compare(IEnumerable<HostFile> old, IEnumerable<HostFile> next)
+    {
+        var oldFiles = old.ToDictionary(file => file.Path);
+        var changed = new List<ChangedFile>();
+        foreach (var file in next)
+            if (!oldFiles.Remove(file.Path, out var former) || former != file)
+                changed.Add(new ChangedFile(file.Path, file.Kind, HostFile.FindEffect(former, file)));
+        foreach (var file in oldFiles.Values)
+            changed.Add(new ChangedFile(file.Path, file.Kind, HostFile.FindEffect(file, null)) { IsRemoved = true });
+        changed.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
+        return changed;
+    }
+
     private static bool ChangesRestartHash(Host old, Topology before, Host next, Topology after) =>
         BundleBuilder.InlinePlaintextSecrets(old, before) is Agent oldAgent
         && BundleBuilder.InlinePlaintextSecrets(next, after) is Agent newAgent
-        && RestartHash.Compute(oldAgent, before) != RestartHash.Compute(newAgent, after);
+        && RestartHash.Compute(oldAgent) != RestartHash.Compute(newAgent);
 
     private static bool IsConfiguration(Agent agent, string path)
     {
         var isInDirectory = path == $"{agent.Install.ConfigDir}/{Path.GetFileName(path)}";
         return path == SecretsTemplate.FileName || (isInDirectory && Path.GetExtension(path) is ".hcl" or ".json");
     }
-
-    private sealed record Directives(ListValue Lines);
 }

@@ -19,17 +19,11 @@ internal static class InstallConf
         .. Enumerable.Range(0, 0xa0).Select(c => (char)c).Where(char.IsControl),
     ]);
 
-    public static string Create(Host host, Topology topology, List<HostFile> files) =>
-        (host is Agent agent ? Create(agent, topology, files) : Create((LoadBalancer)host, topology, files)).ToString();
-
-    private static StringBuilder Create(Agent agent, Topology topology, List<HostFile> files)
+    public static string Create(Agent agent, ClusterFacts cluster, TemplateSet templates, List<HostFile> files)
     {
-        var secretsTemplate = SecretsTemplate.For(agent, topology);
         var install = agent.Install;
-        var copies = topology.RequiredSecrets.For(agent);
-        var common = topology.Alike.Share(agent, a => new CommonLines(a));
-        var text = AppendHead(agent, topology, agent.Role.Name, install.ServiceManager.ToWord(), install.Unit);
-        text.Append(common.Installation);
+        var text = AppendHead(agent, cluster.Name, agent.Role.Name, install.ServiceManager.ToWord(), install.Unit);
+        AppendInstallation(text, agent);
         var api = HttpApi.FromAgent(agent);
         Set(text, "api", api?.Address);
         Set(text, "ca", api?.Ca);
@@ -37,7 +31,7 @@ internal static class InstallConf
         Set(text, "key", api?.Client?.Key);
         // An agent opens its API last, so that port shows that it has started. Without one, use the gossip port.
         Set(text, "listens", api?.Port ?? $"{agent.Ports.SerfLan.Number}");
-        Set(text, "restart_hash", RestartHash.Compute(agent, topology));
+        Set(text, "restart_hash", RestartHash.Compute(agent));
         var unit = files.Find(f => f.Directives is not null);
         Set(text, "unit_file", unit?.Path);
         Set(text, "unit_hash", unit?.UnitHash);
@@ -45,25 +39,39 @@ internal static class InstallConf
         Set(text, "backup_dir", agent.ActiveBackup?.Dir);
         Set(text, "backup_metric", agent.ActiveBackup is { } b ? $"{b.TextfileDir}/{install.Unit}-backup.prom" : null);
         Set(text, "backup_max_age", agent.ActiveBackup?.MaxAgeSeconds.ToString(CultureInfo.InvariantCulture));
-        text.Append(common.Encryption);
-        SetTokens(text, agent, topology);
-        text.Append(common.Directories);
+        AppendEncryption(text, agent);
+        Set(text, "agent_token", cluster.AgentToken);
+        Set(text, "recovery_token", cluster.RecoveryToken);
+        Set(text, "initial_token_key", cluster.TakesManagementToken ? GetInitialTokenKey(agent) : null);
+        AppendDirectories(text, agent);
         if (DnsService.FromAgent(agent) is { } dns && agent.Resolver is { } resolver)
         {
             var name = "consul.service." + DnsService.DomainOf(agent);
             Set(text, "dns_forward", $"{resolver.ToWord()} {name} {dns.Address} {dns.Port}");
         }
 
-        AppendFiles(text, agent, topology, files);
-        foreach (var (app, file, action) in AppFile.ListFor(agent, topology))
+        AppendFiles(text, agent, ProxyConf.List(agent, files), files);
+        foreach (var (app, file, action) in AppFile.ListFor(agent, cluster.Secrets, templates))
             Set(text, "app_file", $"{app.Name} {action} {file.Path}");
-        foreach (var app in agent.Apps.Where(app => app.Preset == AppPreset.Envoy))
-            Set(text, "proxy", DescribeProxy(app, agent, topology));
+        foreach (var proxy in cluster.Proxies)
+            Set(text, "proxy", proxy);
+        AppendSecrets(text, agent, cluster.Secrets, files);
+        return text.ToString();
+    }
 
-        var secrets = secretsTemplate.Names.ConvertAll(name => agent.Secrets[name]);
+    private static void AppendSecrets(
+        StringBuilder text,
+        Agent agent,
+        IReadOnlyList<SecretCopy> copies,
+        List<HostFile> files
+    )
+    {
+        var secrets = SecretSplit.ListNames(agent).Select(name => agent.Secrets[name]).ToList();
         // The files that the agent reads and the bundle doesn't have.
-        var paths = common
-            .RequiredFiles.Union(secrets.Where(s => s.Source == SecretSource.File).Select(s => s.Text))
+        var paths = AgentFiles
+            .RequiredFiles(agent)
+            .Select(file => file.Path)
+            .Union(secrets.Where(s => s.Source == SecretSource.File).Select(s => s.Text))
             .Union(copies.Select(copy => copy.Path).OfType<string>())
             .Except([SiteUpstream.GetCaPath(agent)]);
         foreach (var path in paths.Where(path => !files.Exists(f => f.Path == agent.ResolveLinks(path))))
@@ -79,10 +87,9 @@ internal static class InstallConf
             Set(text, "secret", secret.Name + path);
         }
 
-        foreach (var name in secretsTemplate.RestartNames)
+        foreach (var name in SecretsTemplate.ListRestartNames(agent))
             Set(text, "restart_secret", name);
         AppendSources(text, agent, copies);
-        return text;
     }
 
     /// <summary>Where <c>install.sh</c> finds a secret, below the host's directory.</summary>
@@ -93,49 +100,32 @@ internal static class InstallConf
     public static string GetInitialTokenKey(Agent agent) =>
         KeySpellings.For("acl.tokens.initial_management", agent.Version)?.Path.Split('.')[^1] ?? "master";
 
-    private static string DescribeProxy(App app, Agent agent, Topology topology)
-    {
-        var envoy = new EnvoyModel(agent, app);
-        var ports = string.Join(',', ServiceMesh.ForTopology(topology).ListRequiredPorts(agent, envoy.ProxyId));
-        return $"{ExtraUnit.ForApp(app, agent)!.Name} {envoy.AdminPort} [{ports}] {envoy.ProxyId}";
-    }
-
-    private static void SetTokens(StringBuilder text, Agent agent, Topology topology)
-    {
-        if ((agent.Acl.TokenFor("agent") ?? agent.Acl.DefaultToken) is SecretValue token)
-            Set(text, "agent_token", topology.RequiredSecrets.Locate(agent, token)?.Reference?.Text);
-        if (agent is { IsServer: true, Acl.RecoveryToken: SecretValue recovery })
-            Set(text, "recovery_token", topology.RequiredSecrets.Locate(agent, recovery)?.Reference?.Text);
-        if (topology.RequiredSecrets.TakesManagementToken(agent))
-            Set(text, "initial_token_key", GetInitialTokenKey(agent));
-    }
-
     /// <summary>For an image. Its machines create the agent's user, directories and secrets at boot.</summary>
-    public static StringBuilder CreateForPool(Agent pool, Topology topology, List<HostFile> files)
+    public static StringBuilder CreateForPool(Agent pool, string cluster, List<HostFile> files)
     {
-        var text = AppendHead(pool, topology, pool.Role.Name, pool.Install.ServiceManager.ToWord(), pool.Install.Unit);
+        var text = AppendHead(pool, cluster, pool.Role.Name, pool.Install.ServiceManager.ToWord(), pool.Install.Unit);
         Set(text, "pool", "yes");
         Set(text, "binary", pool.Install.Binary);
         Set(text, "version", pool.Version.ToString());
         Set(text, "install", pool.Install.Method.ToWord());
         Set(text, "program", "python3 python3");
-        AppendFiles(text, pool, topology, files);
+        AppendFiles(text, pool, ProxyConf.List(pool, files), files);
         return text;
     }
 
-    private static StringBuilder Create(LoadBalancer balancer, Topology topology, List<HostFile> files)
+    public static string Create(LoadBalancer balancer, Topology topology, List<HostFile> files)
     {
         var copies = topology.RequiredSecrets.For(balancer);
-        var text = AppendHead(balancer, topology, "load_balancer", balancer.Software, balancer.Unit);
+        var text = AppendHead(balancer, topology.Name, "load_balancer", balancer.Software, balancer.Unit);
         var listeners = topology.Managed.MachineOf(balancer).LoadBalancers.SelectMany(other => other.Listeners);
         foreach (var port in listeners.Select(listener => $"{listener.Port}").Distinct())
             Set(text, "listens", port);
-        AppendFiles(text, balancer, topology, files);
+        AppendFiles(text, balancer, ProxyConf.List(balancer, topology, files), files);
         // Besides the CA of a site, the only secret of a load balancer is the password of keepalived.
         foreach (var copy in copies.Where(copy => copy.Reference != SecretReference.Ca))
             Set(text, "secret_file", $"0600 root root {ExtraUnit.Keepalived.Name} {balancer.ResolveLinks(copy.Path!)}");
         AppendSources(text, balancer, copies);
-        return text;
+        return text.ToString();
     }
 
     private static void AppendSources(StringBuilder text, Host host, IReadOnlyList<SecretCopy> copies)
@@ -144,11 +134,11 @@ internal static class InstallConf
             Set(text, "source", $"{copy.Reference} {PathOf(host, copy)}");
     }
 
-    private static StringBuilder AppendHead(Host host, Topology topology, string role, string manager, string unit)
+    private static StringBuilder AppendHead(Host host, string cluster, string role, string manager, string unit)
     {
         var text = new StringBuilder(capacity: 2048);
         text.Line("# Generated by consulgen. Edit the inventory, not this file.");
-        Set(text, "cluster", topology.Name);
+        Set(text, "cluster", cluster);
         Set(text, "datacenter", host.Datacenter);
         Set(text, "node", host.Name);
         Set(text, "address", host.Pool is null ? host.Address : null);
@@ -159,7 +149,12 @@ internal static class InstallConf
         return text;
     }
 
-    private static void AppendFiles(StringBuilder text, Host host, Topology topology, List<HostFile> files)
+    private static void AppendFiles(
+        StringBuilder text,
+        Host host,
+        IEnumerable<(string Name, string? Value)> ofProxy,
+        List<HostFile> files
+    )
     {
         foreach (var file in files)
         {
@@ -169,7 +164,7 @@ internal static class InstallConf
 
         foreach (var (name, kind) in files.Select(f => f.ExtraUnit).OfType<ExtraUnit>().Distinct())
             Set(text, "extra_unit", $"{name} {kind.ToString().ToLowerInvariant()}");
-        foreach (var (name, value) in HostRequirements.List(host, files).Concat(ProxyConf.List(host, topology, files)))
+        foreach (var (name, value) in HostRequirements.List(host, files).Concat(ofProxy))
             Set(text, name, value);
         if (host.Firewall is not { Tool: var tool })
             return;
@@ -187,64 +182,59 @@ internal static class InstallConf
             text.Append(name).Append('=').Line(value);
     }
 
-    /// <summary>What is the same for <see cref="AlikeAgents"/>.</summary>
-    private sealed class CommonLines
+    private static void AppendInstallation(StringBuilder text, Agent agent)
     {
-        public CommonLines(Agent agent)
-        {
-            var install = agent.Install;
-            foreach (var (name, line) in install.ServiceCommands)
-                Set(Installation, $"{name}_command", line);
-            Set(Installation, "binary", install.Binary);
-            Set(Installation, "version", install.Version.ToString());
-            Set(Installation, "install", install.Method.ToWord());
-            foreach (var checksum in install.Checksums)
-                Set(Installation, "sha256", $"{checksum.Architecture} {checksum.Sha256}");
-            Set(Installation, "config_dir", agent.ResolveLinks(install.ConfigDir));
-            foreach (var name in agent.Services.Where(s => !s.IsManaged).Select(s => s.Name).Distinct())
-                Set(Installation, "foreign_service", name.ReplaceLineEndings(" "));
-            Set(Installation, "data_dir", agent.DataDirectory?.TrimEnd('/'));
-            Set(Installation, "log_file", agent.Config.Text("log_file") is { Length: > 0 } log ? log : null);
-            Set(Installation, "user", install.User);
-            Set(Installation, "group", install.Group);
-            Set(Installation, "reloadable", string.Join(' ', RestartHash.ListReloadableKeys(agent)));
-            Set(Encryption, "gossip_secret", (agent.Config["encrypt"] as SecretValue)?.Name);
-            Set(Encryption, "gossip_key", agent.Config.Text("encrypt") is { Length: > 0 } key ? key : null);
-            Set(Encryption, "ca_file", TlsFiles.UsedBy(agent).Cas.Select(agent.ResolveLinks).FirstOrDefault());
-            SetRpcTls(agent);
-            foreach (var (name, value) in HostRequirements.ListSecuritySettings(agent))
-                Set(Encryption, name, value);
-            foreach (var (path, mode, owner, group) in AgentPaths.Directories(agent).Where(d => d.Mode.Length > 0))
-                Set(Directories, "directory", $"{mode} {owner} {group} {agent.ResolveLinks(path)}");
-            foreach (var path in AgentPaths.WrittenFiles(agent))
-                Set(Directories, "agent_file", path);
-            foreach (var (name, value) in HostRequirements.ListUnitNeeds(agent))
-                Set(Directories, name, value);
-            RequiredFiles = [.. AgentFiles.RequiredFiles(agent).Select(f => f.Path)];
-        }
+        var install = agent.Install;
+        foreach (var (name, line) in install.ServiceCommands)
+            Set(text, $"{name}_command", line);
+        Set(text, "binary", install.Binary);
+        Set(text, "version", install.Version.ToString());
+        Set(text, "install", install.Method.ToWord());
+        foreach (var checksum in install.Checksums)
+            Set(text, "sha256", $"{checksum.Architecture} {checksum.Sha256}");
+        Set(text, "config_dir", agent.ResolveLinks(install.ConfigDir));
+        foreach (var name in agent.Services.Where(s => !s.IsManaged).Select(s => s.Name).Distinct())
+            Set(text, "foreign_service", name.ReplaceLineEndings(" "));
+        Set(text, "data_dir", agent.DataDirectory?.TrimEnd('/'));
+        Set(text, "log_file", agent.Config.Text("log_file") is { Length: > 0 } log ? log : null);
+        Set(text, "user", install.User);
+        Set(text, "group", install.Group);
+        Set(text, "reloadable", new ReloadableKeys(agent.Version, agent.IsServer).Format());
+    }
 
-        public StringBuilder Installation { get; } = new();
+    private static void AppendEncryption(StringBuilder text, Agent agent)
+    {
+        Set(text, "gossip_secret", (agent.Config["encrypt"] as SecretValue)?.Name);
+        Set(text, "gossip_key", agent.Config.Text("encrypt") is { Length: > 0 } key ? key : null);
+        Set(text, "ca_file", TlsFiles.UsedBy(agent).Cas.Select(agent.ResolveLinks).FirstOrDefault());
+        AppendRpcTls(text, agent);
+        foreach (var (name, value) in HostRequirements.ListSecuritySettings(agent))
+            Set(text, name, value);
+    }
 
-        public StringBuilder Encryption { get; } = new();
+    /// <summary>The engine opens a connection to a server with these, to prove new certificates.</summary>
+    private static void AppendRpcTls(StringBuilder text, Agent agent)
+    {
+        var tls = agent.Tls;
+        if (tls.VerifyOutgoing(TlsSettings.Rpc) is null || tls.GetsCertificate)
+            return;
+        foreach (var name in (string[])["ca", "cert", "key"])
+            Set(text, $"rpc_{name}", FindFile($"{name}_file") ?? FindFile($"{name}_path"));
+        var domain = DnsService.DomainOf(agent);
+        if (tls.VerifyServerHostname is not null)
+            Set(text, "rpc_server_name", $"server.{agent.Datacenter.ToLowerInvariant()}.{domain}");
 
-        public StringBuilder Directories { get; } = new();
+        string? FindFile(string key) =>
+            tls.Find(TlsSettings.Rpc, key)?.Value is ScalarValue path ? agent.ResolveLinks(path.Text) : null;
+    }
 
-        public string[] RequiredFiles { get; }
-
-        /// <summary>The engine opens a connection to a server with these, to prove new certificates.</summary>
-        private void SetRpcTls(Agent agent)
-        {
-            var tls = agent.Tls;
-            if (tls.VerifyOutgoing(TlsSettings.Rpc) is null || tls.GetsCertificate)
-                return;
-            foreach (var name in (string[])["ca", "cert", "key"])
-                Set(Encryption, $"rpc_{name}", FindFile($"{name}_file") ?? FindFile($"{name}_path"));
-            var domain = DnsService.DomainOf(agent);
-            if (tls.VerifyServerHostname is not null)
-                Set(Encryption, "rpc_server_name", $"server.{agent.Datacenter.ToLowerInvariant()}.{domain}");
-
-            string? FindFile(string key) =>
-                tls.Find(TlsSettings.Rpc, key)?.Value is ScalarValue path ? agent.ResolveLinks(path.Text) : null;
-        }
+    private static void AppendDirectories(StringBuilder text, Agent agent)
+    {
+        foreach (var (path, mode, owner, group) in AgentPaths.Directories(agent).Where(d => d.Mode.Length > 0))
+            Set(text, "directory", $"{mode} {owner} {group} {agent.ResolveLinks(path)}");
+        foreach (var path in AgentPaths.WrittenFiles(agent))
+            Set(text, "agent_file", path);
+        foreach (var (name, value) in HostRequirements.ListUnitNeeds(agent))
+            Set(text, name, value);
     }
 }

@@ -11,15 +11,31 @@ namespace ConsulGen.Core.Bundles;
 internal static class ProxyConf
 {
     /// <param name="files">All files that the host installs.</param>
-    public static IEnumerable<(string Name, string? Value)> List(Host host, Topology topology, List<HostFile> files)
+    public static IEnumerable<(string Name, string? Value)> List(Agent agent, List<HostFile> files) =>
+        agent.Site is null ? [] : List(agent, [agent], [], files);
+
+    /// <remarks>The load balancers of a machine share their files, so each one's install.conf describes all.</remarks>
+    /// <inheritdoc cref="List(Agent, List{HostFile})"/>
+    public static IEnumerable<(string Name, string? Value)> List(
+        LoadBalancer balancer,
+        Topology topology,
+        List<HostFile> files
+    )
     {
-        if (host is Agent { Site: null })
-            return [];
-        // The load balancers of a machine share their files, so each one's install.conf describes all of them.
-        List<Host> hosts = host is LoadBalancer ? [.. topology.Managed.MachineOf(host).LoadBalancers] : [host];
+        var balancers = topology.Managed.MachineOf(balancer).LoadBalancers.ToList();
+        return List(balancer, balancers, balancers.SelectMany(one => ListForBalancer(one, topology)), files);
+    }
+
+    private static IEnumerable<(string Name, string? Value)> List(
+        Host host,
+        IEnumerable<Host> hosts,
+        IEnumerable<(string Name, string? Value)> ofBalancers,
+        List<HostFile> files
+    )
+    {
         List<(string Name, string? Value)> lines =
         [
-            .. hosts.OfType<LoadBalancer>().SelectMany(balancer => ListForBalancer(balancer, topology)),
+            .. ofBalancers,
             .. hosts.SelectMany(other => ListForSite(other, files)),
             .. files.Where(IsIncludedByNginx).Select(file => ("nginx_file", file.Path)),
         ];

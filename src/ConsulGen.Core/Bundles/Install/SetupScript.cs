@@ -1,4 +1,5 @@
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -8,7 +9,9 @@ namespace ConsulGen.Core.Bundles;
 /// directories, owners, modes and enabled units. <c>host/copy.sh</c> reads the paths that it notes.
 /// </summary>
 /// <param name="placed">The host's files of the bundle.</param>
-internal sealed partial class SetupScript(Host host, Topology topology, List<HostFile> placed) : ITemplateModel
+/// <param name="secrets">The files that <c>export</c> adds.</param>
+internal sealed partial class SetupScript(Host host, List<HostFile> placed, IEnumerable<CopiedFile> secrets)
+    : ITemplateModel
 {
     public const string FileName = "setup.sh";
 
@@ -55,12 +58,14 @@ internal sealed partial class SetupScript(Host host, Topology topology, List<Hos
             : null;
 
     /// <summary>The files of the bundle, and the secrets that <c>export</c> adds, in ordinal order of paths.</summary>
-    public IEnumerable<CopiedFile> Files =>
-        placed
-            .Select(file => new CopiedFile(file.Path, file.Mode, file.Owner, file.Group))
-            .Concat(CopiedFile.ListSecrets(host, topology).Where(file => !file.Path.Any(char.IsControl)))
-            .DistinctBy(file => file.Path)
-            .OrderBy(file => file.Path, StringComparer.Ordinal);
+    public List<CopiedFile> Files =>
+        field ??= [
+            .. placed
+                .Select(file => new CopiedFile(file.Path, file.Mode, file.Owner, file.Group))
+                .Concat(secrets.Where(file => !file.Path.Any(char.IsControl)))
+                .DistinctBy(file => file.Path)
+                .OrderBy(file => file.Path, StringComparer.Ordinal),
+        ];
 
     /// <summary>The units of other packages, which must read our files once.</summary>
     public IEnumerable<string> RunningUnits =>
@@ -86,11 +91,7 @@ internal sealed partial class SetupScript(Host host, Topology topology, List<Hos
 
     private string? DataDirectory => _agent?.DataDirectory is { } path ? host.ResolveLinks(path.TrimEnd('/')) : null;
 
-    public static HostFile Create(Host host, Topology topology, List<HostFile> placed)
-    {
-        var model = new SetupScript(host, topology, placed);
-        return new(FileName, topology.TemplatesFor(host).Render(FileName, Shell.Word, model));
-    }
+    public HostFile Render(TemplateSet templates) => new(FileName, templates.Render(FileName, Shell.Word, this));
 
     private static bool HasOwnConfigDirectory(Agent agent) =>
         ConsulName().IsMatch(agent.Install.ConfigDir)

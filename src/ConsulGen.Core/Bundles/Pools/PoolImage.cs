@@ -60,7 +60,7 @@ public sealed class PoolImage
         return
         [
             new("cloud-init.yml", userData) { Kind = FileKind.Pool },
-            new(InstallConf.FileName, InstallConf.CreateForPool(_agent, _topology, _files).ToString()),
+            new(InstallConf.FileName, InstallConf.CreateForPool(_agent, _topology.Name, _files).ToString()),
             new("pool.json", JsonWriter.Write(DescribeForTerraform(userData))) { Kind = FileKind.PoolPorts },
             .. _files,
         ];
@@ -111,10 +111,10 @@ public sealed class PoolImage
             .ToDictionary(f => f.File.Path, f => MapValue.InOrder((App.TokenMark, Text(f.App.SecretName))));
         foreach (var file in BundleBuilder.PlacedFiles(_agent, _topology))
             yield return (file, apps.GetValueOrDefault(file.Path) ?? MapValue.Empty);
-        if (SecretsTemplate.For(_agent, _topology) is { Content: { } content, Names: var names })
+        if (SecretsTemplate.Render(_agent) is { } content)
             yield return (
                 new HostFile(AgentPaths.SecretsFile(_agent), content, "0640", "root", _agent.Install.Group),
-                MapValue.InOrder(names.Select(name => ($"@{name}@", (Value)Text(name))))
+                MapValue.InOrder(SecretSplit.ListNames(_agent).Select(name => ($"@{name}@", (Value)Text(name))))
             );
     }
 
@@ -131,7 +131,7 @@ public sealed class PoolImage
             let access = Describe(directory.Path, directory.Mode, directory.Owner, directory.Group)
             select access.With("entries", ListValue.From(ListOwnEntries(directory.Path)));
         var pathsOfSecrets =
-            from name in SecretsTemplate.For(_agent, _topology).Names
+            from name in SecretSplit.ListNames(_agent)
             where _agent.Secrets[name].Source == SecretSource.File
             select (name, (Value)Text(_agent.Secrets[name].Text));
         return MapValue.InOrder(

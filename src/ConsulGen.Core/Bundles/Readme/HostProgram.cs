@@ -37,10 +37,7 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
 
     private static IEnumerable<(string Name, string Purpose)> ListFor(Host host, Topology topology)
     {
-        var own = host is Agent agent
-            ? topology.Alike.Share(agent, a => ListFor(a, topology).ToList())
-            : [.. ListFor((LoadBalancer)host)];
-        foreach (var program in own)
+        foreach (var program in host is Agent agent ? ListFor(agent) : ListFor((LoadBalancer)host))
             yield return program;
         if (host.Site is { } site)
             yield return ("nginx", DescribeSite(host, site));
@@ -57,7 +54,7 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
             yield return (file.File.Path, "A file from `files` in the inventory.");
     }
 
-    private static IEnumerable<(string Name, string Purpose)> ListFor(Agent agent, Topology topology)
+    private static IEnumerable<(string Name, string Purpose)> ListFor(Agent agent)
     {
         var unit = agent.Install.Unit;
         var user = agent.Install.User;

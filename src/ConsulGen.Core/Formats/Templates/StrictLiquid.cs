@@ -22,6 +22,9 @@ internal sealed class StrictLiquid : AstRewriter
     /// <summary>The variables that the visited template names.</summary>
     public HashSet<string> Variables { get; } = [];
 
+    /// <summary>Whether it computes the name of a variable, as <c>{{ [name] }}</c> does.</summary>
+    public bool ComputesVariable { get; private set; }
+
     /// <summary>The boolean that Ansible's <c>bool</c> makes of a text. Null for all other values.</summary>
     public static bool? ReadBooleanText(FluidValue value, TemplateContext context) =>
         (value is StringValue ? value.ToStringValue(context).ToLowerInvariant() : "") switch
@@ -50,6 +53,8 @@ internal sealed class StrictLiquid : AstRewriter
         var segments = memberExpression.Segments;
         if (segments[0] is IdentifierSegment variable)
             Variables.Add(variable.Identifier);
+        else
+            ComputesVariable = true;
         return new MemberExpression([segments[0], .. segments.Skip(1).Select(Check)]);
 
         MemberSegment Check(MemberSegment segment, int index) =>

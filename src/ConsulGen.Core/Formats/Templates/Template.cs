@@ -11,7 +11,8 @@ namespace ConsulGen.Core.Formats;
 /// A Liquid template. It can read only its variables, not files or the clock. Each value that it prints is escaped,
 /// unless it has the filter <c>raw</c> or one of <see cref="Escapes.Filters"/>.
 /// </summary>
-internal sealed partial class Template(string text, IFluidTemplate template, HashSet<string> names)
+/// <param name="names">The variables that it reads. Null if it can read any.</param>
+internal sealed partial class Template(string text, IFluidTemplate template, HashSet<string>? names)
 {
     private const string EscapeFilter = "autoescape";
 
@@ -31,7 +32,7 @@ internal sealed partial class Template(string text, IFluidTemplate template, Has
             var parsed = Parser.Parse(dropsTagLines ? TagLine().Replace(text, "{%$1$2$3%}") : text);
             var strict = new StrictLiquid();
             var rewritten = new EscapingRewriter().VisitTemplate(strict.VisitTemplate(parsed));
-            return (new Template(text, rewritten, strict.Variables), null);
+            return (new Template(text, rewritten, strict.ComputesVariable ? null : strict.Variables), null);
         }
         catch (ParseException e)
         {
@@ -45,8 +46,8 @@ internal sealed partial class Template(string text, IFluidTemplate template, Has
         }
     }
 
-    /// <summary>Whether the template names a variable.</summary>
-    public bool Uses(string variable) => names.Contains(variable);
+    /// <summary>Whether the template can read a variable.</summary>
+    public bool Uses(string variable) => names?.Contains(variable) ?? true;
 
     /// <summary>The text, and the problems that only occur with these values.</summary>
     /// <param name="variables">A <see cref="MapValue"/>, or an <see cref="ITemplateModel"/>.</param>

@@ -18,6 +18,9 @@ public sealed class TemplateSet
     /// <summary>Enough for the file of one host.</summary>
     private const int MinSteps = 10_000;
 
+    /// <summary>A full cache starts again, so that it stays small if each host has another file.</summary>
+    private const int MaxCachedFiles = 1024;
+
     private static readonly string[] WithoutHost = ["README.md", "alerts.md", "alerts.yml"];
 
     private static readonly ConcurrentDictionary<string, Template> Parsed = [];
@@ -41,12 +44,21 @@ public sealed class TemplateSet
     /// <summary>The variables of each host, by its path in the bundle.</summary>
     private MapValue Hosts { get; init; } = MapValue.Empty;
 
+    /// <summary>The files that hosts share. Null except after <see cref="WithCache"/>.</summary>
+    private ConcurrentDictionary<(object Inputs, WrittenValue Variables), object>? Cache { get; init; }
+
     /// <summary>The entries of <c>templates</c> that leave out an optional file.</summary>
     public ImmutableArray<Entry> LeftOut { get; private init; } = [];
 
     public bool HasReplacements => _replacements.Count > 0;
 
-    /// <summary>Whether the team has its own template for a file of hosts, which can make any two differ.</summary>
+    /// <summary>Whether the inventory replaces or leaves out a template.</summary>
+    public bool IsCustomized => HasReplacements || !LeftOut.IsEmpty;
+
+    /// <summary>Whether the team has its own template for a file that belongs to no host.</summary>
+    public bool ReplacesClusterFiles => WithoutHost.Any(IsReplaced);
+
+    /// <summary>Whether the team has its own template for a file of hosts.</summary>
     public bool ReplacesHostFiles => _replacements.Count > WithoutHost.Count(IsReplaced);
 
     /// <summary>The names of the built-in templates, in ordinal order.</summary>
@@ -98,7 +110,7 @@ public sealed class TemplateSet
         [
             .. files.Entries.Where(e => OptionalTemplates.IsFalse(e) && OptionalTemplates.Find(e.Key) != 0),
         ];
-        return replacements.Count == 0 && leftOut.IsEmpty ? BuiltIn : new(replacements) { LeftOut = leftOut };
+        return new(replacements) { LeftOut = leftOut };
     }
 
     /// <summary>A copy that reports problems instead of throwing. Only one thread may use it.</summary>
@@ -107,6 +119,7 @@ public sealed class TemplateSet
         {
             Hosts = Hosts,
             LeftOut = LeftOut,
+            Cache = Cache is null ? null : [],
         };
 
     /// <summary>Reports the replacements that haven't been rendered since <see cref="ReportingTo"/>.</summary>
@@ -124,8 +137,21 @@ public sealed class TemplateSet
 
     internal TemplateSet WithHosts(MapValue hosts) => new(_replacements) { Hosts = hosts, LeftOut = LeftOut };
 
+    /// <summary>A copy with an empty cache, or without any. Both render the same files.</summary>
+    internal TemplateSet WithCache(bool isOn = true) =>
+        new(_replacements) { Hosts = Hosts, LeftOut = LeftOut, Cache = isOn ? [] : null };
+
     /// <summary>The templates for the files of the host that has this path in the bundle.</summary>
-    internal TemplateSet ForHost(string path) => new(_replacements, _findings) { Variables = Hosts.Map(path) };
+    internal TemplateSet ForHost(string path) =>
+        new(_replacements, _findings) { Variables = Hosts.Map(path), Cache = Cache };
+
+    /// <summary>Whether both have the same templates, and give them the same variables of a host.</summary>
+    internal bool IsSameAs(TemplateSet other) =>
+        _replacements.Count == other._replacements.Count
+        && _replacements.All(own =>
+            own.Value.Source.Text == other.FindReplacement(own.Key)?.Text
+            && ListUsedVariables(own.Key) == other.ListUsedVariables(own.Key)
+        );
 
     /// <summary>A host's variables whose names occur in one of the team's templates.</summary>
     /// <param name="path">The host's path in the bundle.</param>
@@ -165,6 +191,32 @@ public sealed class TemplateSet
         return problems is [var first, ..] ? throw new InvalidOperationException($"{name}: {first.Message}") : text;
     }
 
+    /// <summary>Whether the inventory has its own template of this name, and that uses the variable.</summary>
+    internal bool OwnTemplateUses(string name, string variable) =>
+        _replacements.GetValueOrDefault(name)?.Template.Uses(variable) is true;
+
+    /// <summary>
+    /// Renders a file once for all hosts with equal inputs. The team's template can also read variables of the host, so
+    /// those that it names are part of the key.
+    /// </summary>
+    internal TFile RenderOnce<TFile>(IFileInputs<TFile> inputs)
+        where TFile : class
+    {
+        if (Cache is null)
+            return inputs.Render(this);
+        var key = (inputs, ListUsedVariables(inputs.Template));
+        if (Cache.TryGetValue(key, out var known))
+            return (TFile)known;
+        if (Cache.Count >= MaxCachedFiles)
+            Cache.Clear();
+        return (TFile)Cache.GetOrAdd(key, inputs.Render(this));
+    }
+
+    /// <inheritdoc cref="RenderOnce{TFile}(IFileInputs{TFile})"/>
+    /// <param name="model">A record. Its lists are <see cref="EquatableList{T}"/>s.</param>
+    internal Content RenderOnce<TModel>(string name, Func<string, string> escape, TModel model)
+        where TModel : ITemplateModel, IEquatable<TModel> => RenderOnce(new TemplateInputs(name, escape, model));
+
     /// <summary>Reports that the text from a template isn't what its emitter needs.</summary>
     internal void Reject(string name, string message) => Reject(name, new TemplateProblem(message, 0, 1));
 
@@ -176,6 +228,12 @@ public sealed class TemplateSet
             Report(name, replacement.Source, problem, _findings);
         replacement.HasFailed = true;
     }
+
+    /// <summary>The host's variables that a template names. A built-in template gets none.</summary>
+    private WrittenValue ListUsedVariables(string name) =>
+        _replacements.TryGetValue(name, out var own)
+            ? new(MapValue.Sorted(Variables.Entries.Where(variable => own.Template.Uses(variable.Key))))
+            : default;
 
     private string RenderCustom(string name, Func<string, string> escape, object model)
     {

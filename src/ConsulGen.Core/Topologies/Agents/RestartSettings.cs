@@ -78,14 +78,16 @@ public static class RestartSettings
     /// Whether a reload applies the key with all below it, or the agent doesn't use it. For example, a client uses
     /// <c>ports.server</c> only when it requests its first certificate (agent/auto-config/server_addr.go).
     /// </summary>
-    public static bool NeedsNoRestart(Agent agent, string path)
+    public static bool NeedsNoRestart(Agent agent, string path) =>
+        NeedsNoRestart(agent.Version, agent.IsServer, path) && !agent.Tls.NeedsRestartForGrpc(path);
+
+    /// <summary>The same for each agent with this version and role, except for the certificate of gRPC.</summary>
+    public static bool NeedsNoRestart(ConsulVersion version, bool isServer, string path)
     {
         if (AgentKeys.Instance.Find(path) is not { IsPartlyReloadable: false } key)
             return false;
-        if (agent.Tls.NeedsRestartForGrpc(path))
-            return false;
-        if (key.IsOnlyForStarting || (path == "ports.server" && !agent.IsServer))
+        if (key.IsOnlyForStarting || (path == "ports.server" && !isServer))
             return true;
-        return agent.Version >= key.ReloadableSince || !key.AppliesToRole(agent.IsServer);
+        return version >= key.ReloadableSince || !key.AppliesToRole(isServer);
     }
 }

@@ -334,6 +334,14 @@ public sealed record OpenPort(string Name, int Port, int LastPort, bool Udp, Imm
         Port == LastPort
             ? Port.ToString(CultureInfo.InvariantCulture)
             : string.Create(CultureInfo.InvariantCulture, $"{Port}-{LastPort}");
+
+    /// <remarks>Comparing references is enough, because a topology has one object for each group of callers.</remarks>
+    public bool Equals(OpenPort? other) =>
+        other is not null
+        && (Name, Port, LastPort, Udp) == (other.Name, other.Port, other.LastPort, other.Udp)
+        && From.SequenceEqual(other.From, ReferenceEquals);
+
+    public override int GetHashCode() => HashCode.Combine(Port, LastPort, From.IsEmpty ? null : From[0].Id);
 }
 
 /// <summary>A group of hosts or addresses that connect to the same ports.</summary>

@@ -75,7 +75,7 @@ internal sealed class SecretDistribution
     {
         foreach (var agent in agents.Where(a => !a.HasExternalCertificates))
         {
-            var files = _topology.Alike.Share(agent, TlsFiles.UsedBy);
+            var files = TlsFiles.UsedBy(agent);
             NeedsCa |= !files.Cas.IsEmpty || !files.Certificates.IsEmpty;
             foreach (var path in files.Cas)
                 AddCopy(agent, new SecretCopy(SecretReference.Ca, path));
@@ -105,8 +105,7 @@ internal sealed class SecretDistribution
 
     private void AddValues(Agent agent)
     {
-        var used = SecretSplit.HasSecretService(agent) ? FindNames(agent) : _topology.Alike.Share(agent, FindNames);
-        foreach (var name in used.Names)
+        foreach (var name in SecretSplit.ListNames(agent))
         {
             if (agent.Secrets.GetValueOrDefault(name) is not { Source: not SecretSource.Literal } secret)
                 continue;
@@ -116,8 +115,6 @@ internal sealed class SecretDistribution
                 AddCopy(agent, new(reference, secret.Source == SecretSource.File ? secret.Text : null, name));
         }
     }
-
-    private static UsedSecrets FindNames(Agent agent) => new([.. SecretValue.NamesIn(SecretSplit.SecretsOf(agent))]);
 
     /// <returns>The reference. Null if the host must have the secret already.</returns>
     private SecretReference? AddValue(Agent agent, string name)
@@ -178,6 +175,4 @@ internal sealed class SecretDistribution
         if (!isTaken && !host.CustomFiles.Any(f => f.Path == copy.Path))
             copies.Add(copy);
     }
-
-    private sealed record UsedSecrets(ImmutableArray<string> Names);
 }

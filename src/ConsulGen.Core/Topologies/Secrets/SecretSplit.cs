@@ -22,12 +22,19 @@ internal static class SecretSplit
         return Merge.Maps(hidden, MapValue.Derived(("services", new ListValue([.. before, .. secretServices]))));
     }
 
+    /// <summary>The names of the secrets in <see cref="SecretsOf"/>, in ordinal order.</summary>
+    public static ImmutableSortedSet<string> ListNames(Agent agent)
+    {
+        var definitions = agent.Services.Where(IsInSecretsFile).Select(service => service.Definition);
+        return SecretValue.NamesIn(new ListValue([agent.Config, .. definitions]));
+    }
+
     /// <summary>Whether the agent gets a <c>secrets.json</c>. It doesn't for values that the inventory has.</summary>
     public static bool HasSecretsFile(Agent agent) =>
         (agent.Config.HoldsSecret || HasSecretService(agent))
         && (
             agent.Secrets.Values.All(secret => secret.Source != SecretSource.Literal)
-            || SecretValue.NamesIn(SecretsOf(agent)).Any(name => agent.Secrets[name].Source != SecretSource.Literal)
+            || ListNames(agent).Any(name => agent.Secrets[name].Source != SecretSource.Literal)
         );
 
     public static bool HasSecretService(Agent agent) => agent.Services.Any(IsInSecretsFile);
