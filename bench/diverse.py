@@ -1,8 +1,10 @@
 """Writes fleets in which each host has its own metadata, tags and services, in up to five datacenters.
 
-listed   The inventory lists each host with its services.
-mesh     The same, and the first service of each host has a sidecar with an upstream.
-ansible  The hosts and their tables of services come from Ansible, through `vars` and `loop`.
+listed    The inventory lists each host with its services.
+template  The same, with an own template for the agent's unit that names each host.
+mesh      The first service of each listed host has a sidecar with an upstream.
+ansible   The hosts and their tables of services come from Ansible, through `vars` and `loop`.
+teams     The same, and each dozen of hosts is a group that `where` selects, with an app. Prometheus scrapes all.
 """
 
 from __future__ import annotations
@@ -13,11 +15,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-SHAPES = ["listed", "mesh", "ansible"]
+SHAPES = ["listed", "template", "mesh", "ansible", "teams"]
 SERVERS = 3
 TEAM_SIZE = 12
 MOST_SERVICES = 250
 FIRST_PORT = 12000
+UNIT_TEMPLATE = "unit.liquid"
 MOTD = "{{ node_name }} is in {{ zone }} of {{ datacenter }}.\n"
 HEAD = """\
 name: fleet
@@ -94,14 +97,28 @@ def format_teams(datacenter: int, clients: list[Client], has_mesh: bool) -> str:
     return text
 
 
+def format_selections(datacenter: int, count: int) -> str:
+    text = "      groups:\n"
+    for team in range(0, count, TEAM_SIZE):
+        name = f"team{datacenter}-{team}"
+        text += f"        {name}:\n          hosts_from: {{ group: dc{datacenter}, where: {{ team: {name} }} }}\n"
+        text += f"          apps: {{ consul-template: {{ uses: {{ keys: [{name}/] }} }} }}\n"
+    return text
+
+
 def write(directory: Path, shape: str, hosts: int, is_changed: bool = False) -> None:
-    """With `is_changed`, one service of one host has one more tag."""
+    """With `is_changed`, one service of one host has one more tag. The caller writes the UNIT_TEMPLATE."""
     datacenters = 5 if hosts >= 50 else 1
+    is_exported = shape in ("ansible", "teams")
     text = HEAD
     export: dict[str, Any] = {"_meta": {"hostvars": {}}}
     if shape == "mesh":
         text += "config_entries: [{ kind: service-intentions, name: '*', sources: [{ name: '*', action: allow }] }]\n"
-    if shape == "ansible":
+    if shape == "template":
+        text += f"templates: {{ consul.service: {UNIT_TEMPLATE} }}\n"
+    if shape == "teams":
+        text += "prometheus: { address: 10.200.0.1, scrape_agents: true, jobs: { apps: { tags: [live] } } }\n"
+    if is_exported:
         text += "hosts_from: { file: hosts.json, vars: [rack, serial, apps] }\n"
     text += "datacenters:\n"
     for number in range(1, datacenters + 1):
@@ -109,16 +126,19 @@ def write(directory: Path, shape: str, hosts: int, is_changed: bool = False) -> 
         text += f"  dc{number}:\n    networks: [10.{number}.0.0/16]\n    servers:\n"
         text += f'      hosts: {{ "s{number}-[1:{SERVERS}]": {{ address: "10.{number}.0.[1:{SERVERS}]" }} }}\n'
         text += "    clients:\n"
-        if shape != "ansible":
+        if not is_exported:
             text += format_teams(number, clients, shape == "mesh")
             continue
-        text += f"      hosts_from: {{ group: dc{number} }}\n{FROM_ANSIBLE}{CHECK % '${port}'}\n"
+        text += f"{FROM_ANSIBLE}{CHECK % '${port}'}\n"
+        whole = f"      hosts_from: {{ group: dc{number} }}\n"
+        text += format_selections(number, len(clients)) if shape == "teams" else whole
         export[f"dc{number}"] = {"hosts": [client.name for client in clients]}
-        for client in clients:
+        for index, client in enumerate(clients):
+            team = f"team{number}-{index - index % TEAM_SIZE}"
             facts = {"ansible_host": client.address, "rack": client.rack, "serial": client.serial, "apps": client.apps}
-            export["_meta"]["hostvars"][client.name] = facts
+            export["_meta"]["hostvars"][client.name] = {**facts, "team": team}
     directory.mkdir(exist_ok=True)
     (directory / "inventory.yml").write_text(text)
     (directory / "motd.liquid").write_text(MOTD)
-    if shape == "ansible":
+    if is_exported:
         (directory / "hosts.json").write_text(json.dumps(export, indent=2))
