@@ -62,7 +62,7 @@ internal sealed class ValueReader(FindingBag findings)
         return value is null ? null : new Entry(key.Name, name.Span, value);
     }
 
-    /// <inheritdoc cref="Setting(YamlMapping, LevelKey, string)"/>
+    /// <inheritdoc cref="Setting(YamlMapping, LevelKey, LevelName)"/>
     public Value? Setting(YamlEntry entry, LevelKey key, LevelName? label)
     {
         var (name, node) = entry;

@@ -5,7 +5,8 @@ namespace ConsulGen.Core.Inventories;
 
 /// <summary>
 /// A record of everything that one file is made from. Hosts with equal records have the same file, so
-/// <see cref="TemplateSet.RenderOnce{TFile}(IFileInputs{TFile})"/> uses the record as the key of its cache. It never holds a host or a topology.
+/// <see cref="TemplateSet.RenderOnce{TFile}(IFileInputs{TFile})"/> uses the record as the key of its cache. It never
+/// holds a host or a topology.
 /// </summary>
 /// <typeparam name="TFile">The result. Many hosts get the same object, so it is immutable.</typeparam>
 internal interface IFileInputs<out TFile>
