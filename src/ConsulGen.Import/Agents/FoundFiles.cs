@@ -99,7 +99,8 @@ internal sealed class FoundFiles
     }
 
     /// <summary>
-    /// Leaves out the files of bundles that aren't below <c>hosts</c>, because they aren't on any machine.
+    /// Leaves out the files of bundles that aren't below <c>hosts</c>, because they aren't on any machine. That
+    /// includes a pool's directory without its bundle, whose configuration is only a template.
     /// </summary>
     private static IEnumerable<SourceText> OnHosts(IReadOnlyCollection<SourceText> files)
     {
@@ -108,6 +109,9 @@ internal sealed class FoundFiles
             .Where(f => Manifest.Parse(f.Text) is not null)
             .Select(f => f.Path[..^Manifest.FileName.Length])
             .ToHashSet(StringComparer.Ordinal);
+        const string OfPool = "rootfs" + Pool.SettingsFile;
+        var pools = files.Where(f => f.Path.EndsWith(OfPool, StringComparison.Ordinal));
+        bundles.UnionWith(pools.Select(f => f.Path[..^OfPool.Length]));
         return files.Where(file =>
         {
             for (var end = 0; end <= file.Path.Length; end++)

@@ -38,6 +38,15 @@ public class ExampleTests
     }
 
     [Fact]
+    public void the_templates_of_a_pool_are_not_linted_as_files_of_agents()
+    {
+        var linted = Tool.Run("lint", Repository.PathOf("output/prod/pools"));
+
+        Assert.Equal((2, ""), (linted.ExitCode, linted.Out));
+        Assert.Contains("no files of agents", linted.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void the_files_of_a_bundle_keep_the_warnings_that_no_inventory_ignores()
     {
         using var scratch = new ScratchDirectory();
