@@ -420,7 +420,7 @@ end_run() {
     rm -rf "$work_dir"
     if [[ -d $state_dir/originals ]]; then find "$state_dir/originals" -type d -empty -delete; fi
     if [[ ! -e $record_file ]]; then # Nothing is installed, so leave nothing behind.
-        rm -f "$state_dir/$unit.firewall"
+        rm -f "$state_dir/$unit".{firewall,standalone}
         rmdir "$state_dir" 2>/dev/null
     fi
     exit "$exit_code"
@@ -641,7 +641,7 @@ print_recorded_paths() {
 
 # Deletes the old record, and the other files that the state directory has for the same unit.
 delete_old_unit_state() {
-    rm -rf "${old_record_file%.state}".{state,firewall,backup,rollback,failed,copied,started}
+    rm -rf "${old_record_file%.state}".{state,firewall,backup,rollback,failed,copied,started,standalone}
 }
 
 # Copes with failing disks: syncs files so that they survive a power cut, repairs the files that a power cut has left
@@ -3785,6 +3785,10 @@ list_files_copied_without_setup() {
         candidates+=("$root"/usr/share/nginx/modules/zz-consul-stream.conf)
     elif [[ $config_dir && -e $root$modes ]]; then
         if grep -qF " $config_dir/consul.json " "$root$modes"; then echo "$config_dir/consul.json"; fi
+        for path in "$host_dir/rootfs$config_dir"/service-*.hcl; do # JSON has no header. These files were renamed.
+            path=$config_dir/${path##*/}
+            if grep -qF " $config_dir/service-*.json " "$root$modes"; then echo "${path%.hcl}.json"; fi
+        done
         candidates=("$root$config_dir"/{consul,service-*}.hcl "$root${unit_file%/*}/$unit-directories.service")
     fi
     for path in "$root$modes" "$root/etc/sysusers.d/${modes##*/}" "${candidates[@]}"; do
@@ -3991,6 +3995,7 @@ read_and_report_current_service() {
     read_copied_files
     if [[ ${installed[node]-} ]]; then
         report installed "${installed[datacenter]}/${installed[node]}"
+        if [[ -e ${old_record_file%.state}.standalone ]]; then report standalone yes; fi
     elif [[ $data_dir && -e $root$data_dir/serf ]] && ! is_data_of_failed_installation; then
         # There is no record, but an agent has left its gossip data here.
         is_takeover=1
@@ -4721,8 +4726,8 @@ list_registered_check_seconds() {
 #   obstacle (why the host must wait), option (the command line), process (PID:START_TIME of the running service),
 #   root (the path prefix of an image), stale_units (the units to restart), changed_files, changes_owner, config_dir,
 #   data_dir, export_conf, failed_unit, has_saved_tokens, has_service_manager, holds_restart_lock, interruption,
-#   kind_of, old_data_dir, old_service, old_service_manager, removed_files, running_version, service, service_manager,
-#   source_of, state_dir, undo_archive, unit, version, work_dir
+#   kind_of, old_data_dir, old_record_file, old_service, old_service_manager, removed_files, running_version, service,
+#   service_manager, source_of, state_dir, undo_archive, unit, version, work_dir
 # Globals set: upgraded_from
 
 # What Consul keeps in its data_dir. The directory can contain other things too.
@@ -4749,6 +4754,7 @@ apply_changes() {
     if [[ $action ]]; then
         require_lock_after_writes "$interruption"
         disable_rollback_if_upgrading
+        if [[ $action == restart ]]; then deregister_removed_services; fi
         activate_new_files "$action" "$started_at"
         start_stopped_dependents
     fi
@@ -4942,6 +4948,16 @@ disable_rollback_if_upgrading() {
     fi
 }
 
+# Before Consul 1.9.5, an agent deregisters a service only with that service's token, which it forgets at a restart. A
+# removed service would then stay in the catalog for good (hashicorp/consul#9683). So the old process reloads first.
+deregister_removed_services() {
+    local files="${changed_files[*]} ${removed_files[*]}"
+    [[ $process && ${conf[agent_token]-} && $files == *"$config_dir"/@(secrets.json|service-)* ]] || return 0
+    if is_older_version "$version" 1.9.5 && ! is_service_moving && control_service reload &>/dev/null; then
+        sleep 3 # The agent tells the servers in the background.
+    fi
+}
+
 # Starts, reloads or restarts the service. If that fails, the cause comes from its log since started_at.
 activate_new_files() {
     local action=$1 started_at=$2 operation=restart cause
@@ -4956,8 +4972,19 @@ activate_new_files() {
     sync_agent_data "$data_dir"
 }
 
+# UNIT.standalone exists while the engine has never changed this host. The record alone would tell the engine that it
+# has run before, and has lost its state.
+note_standalone_use() {
+    if [[ ${option[porcelain]-} && ! ${conf[is_export]-} ]]; then
+        rm -f "$state_dir/$unit.standalone"
+    elif [[ ! ${installed[node]-} || -e ${old_record_file%.state}.standalone ]]; then
+        : >"$state_dir/$unit.standalone"
+    fi
+}
+
 # Records the successful change. With --keep-rollback, the undo archive stays for the subcommand rollback.
 commit_change() {
+    note_standalone_use
     if [[ $upgraded_from && ${option[keep-rollback]-} ]]; then
         write_record "upgraded_from=$upgraded_from"
     else
