@@ -68,6 +68,9 @@ public static class Merge
             (MapValue a, MapValue b) => Maps(a, b, canWait),
             _ when canWait && PendingMerge.IsNeeded(above, below) => new PendingMerge(above, below),
             (ListValue a, ListValue { Adds: true } b) => RemoveRepeatedTags(key, b.AppendTo(a)),
+            // A single value, as a variable can have, counts as a list with one item.
+            (ScalarValue { Kind: not ScalarKind.Null, Span.Exists: true } a, ListValue { Adds: true } b) =>
+                Values(key, new ListValue([a]) { Origin = a.Origin }, b, canWait),
             // The inherited list was removed, so this one doesn't add to anything.
             (_, ListValue { Adds: true } b) => new ListValue(b.Items) { Origin = b.Origin },
             (ListValue { Span.Exists: true } a, ListValue b) when a.Span != b.Span => b.AsReplacement(),
