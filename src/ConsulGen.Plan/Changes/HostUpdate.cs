@@ -134,10 +134,13 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
     }
 
     private List<KeyChange> CompareVariables(Host old, Host next) =>
-        TopologyDifference.CompareTemplateInputs(
-            before.Templates.ListMentionedVariables(old.BundlePath),
-            after.Templates.ListMentionedVariables(next.BundlePath)
-        );
+        TopologyDifference.CompareTemplateInputs(ListVariables(old, before), ListVariables(next, after));
+
+    /// <summary>A template prints a number as it is written, so 1.10 differs from 1.1.</summary>
+    private static MapValue ListVariables(Host host, Topology topology) =>
+        (MapValue)topology
+            .Templates.ListMentionedVariables(host.BundlePath)
+            .ReplaceScalars(scalar => new ScalarValue(scalar.Kind, scalar.Spelling) { Origin = scalar.Origin });
 
     /// <summary>Shows the changed lines of a systemd unit. Some follow from keys that Consul reloads.</summary>
     private IEnumerable<KeyChange> CompareUnits(Agent old, Agent next)

@@ -131,6 +131,30 @@ public class CacheTests
     }
 
     [Fact]
+    public void another_spelling_of_a_number_in_an_own_template_is_not_checked()
+    {
+        var plan = Planner.CreatePlan(Compile("1.10"), Compile("1.1"))!;
+
+        Assert.Equal(Verdict.NotChecked, plan.Verdict);
+
+        static Compilation Compile(string number)
+        {
+            var unit = TemplateSet.BuiltInText("consul.service") + "Alias=v{{ vars.v }}.service\n";
+            var inventory = $$"""
+                consul: { version: 2.1.1 }
+                gossip: true
+                tls: true
+                acl: true
+                vars: { v: {{number}} }
+                templates: { consul.service: own.liquid }
+                datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
+                """;
+            FileReader read = (path, _) => new FileResult(new SourceText(path, unit));
+            return Inputs.CompileFiles([new SourceText("prod.yml", inventory)], "prod", read: read);
+        }
+    }
+
+    [Fact]
     public void the_plan_compares_an_own_file_of_an_app_on_each_host()
     {
         var plan = Planner.CreatePlan(Compile("old"), Compile("new"))!;
