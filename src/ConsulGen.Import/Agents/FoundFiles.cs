@@ -140,7 +140,7 @@ internal sealed class FoundFiles
                 conf,
                 $"Import doesn't read {string.Join(", ", unread.Select(u => TruncatedText.Truncate(u)))}, "
                     + "which this bundle installs too.",
-                "Add `backup`, `dns_forward` and `firewall` as in the inventory of the bundle."
+                "From the inventory of the bundle, copy `backup`, `dns_forward`, `envoy`, `firewall` and `rejoin`."
             );
         if (host.LacksSecrets)
             _findings.Add(

@@ -52,6 +52,17 @@ public sealed class AgentLinter
     /// <summary>These rules need all servers, and the IP address of each host.</summary>
     private static readonly ImmutableHashSet<string> AddressRules = ["datacenter-not-joined", "retry-join-unreachable"];
 
+    /// <summary>These rules need the tokens, which a committed bundle doesn't show.</summary>
+    private static readonly ImmutableHashSet<string> TokenRules =
+    [
+        "agent-token-missing",
+        "auto-encrypt-without-token",
+        "dns-token-missing",
+        "replication-token-missing",
+        "service-token-missing",
+        "watch-token-missing",
+    ];
+
     private readonly ImportResult _import;
 
     private AgentLinter(ImportResult import) => _import = import;
@@ -86,6 +97,8 @@ public sealed class AgentLinter
             skipped = skipped.Union(AddressRules);
         if (import.Agents.Any(h => h.Consul["version"] is null))
             skipped = skipped.Union(["known-bad-release", "server-can-lose-entries", "unmaintained-release"]);
+        if (hosts.Any(host => host.Found.Host is { LacksSecrets: true }))
+            skipped = skipped.Union(TokenRules);
         // The rules can't see a bundle's firewall, which decides who reaches the API.
         if (hosts.All(HasFirewall))
             skipped = skipped.Add("api-without-acl");

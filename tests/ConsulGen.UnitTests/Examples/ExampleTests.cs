@@ -38,6 +38,15 @@ public class ExampleTests
     }
 
     [Fact]
+    public void the_tokens_that_a_bundle_hides_are_not_called_missing()
+    {
+        var linted = Tool.Run("lint", Repository.PathOf("output/one-host/hosts"));
+
+        Assert.Contains("a committed bundle doesn't show", linted.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("-token-missing", linted.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void the_templates_of_a_pool_are_not_linted_as_files_of_agents()
     {
         var linted = Tool.Run("lint", Repository.PathOf("output/prod/pools"));

@@ -178,7 +178,8 @@ internal sealed partial class Template(string text, IFluidTemplate template, Has
                 (at == 0 || !IsWordCharacter(text[at - 1])) && (end == text.Length || !IsWordCharacter(text[end]));
             var open = text.LastIndexOf('{', at);
             var isInBraces = open > 0 && text.IndexOf('}', open, at - open) < 0;
-            if (isWholeWord && isInBraces)
+            var isInComment = isInBraces && text.AsSpan(open + 1).TrimStart("%- ") is ['#', ..];
+            if (isWholeWord && isInBraces && !isInComment)
                 return at;
         }
 

@@ -34,13 +34,14 @@ internal sealed class OldTlsKeys : LintRule
         {
             var stanzas = entries.SelectMany(Convert).ToLookup(s => s.Stanza);
             var keys = string.Join(", ", entries.Select(e => $"`{e.Key}`"));
+            var newKeys = stanzas.SelectMany(stanza => stanza).Select(one => $"`tls.{one.Stanza}.{one.Key}`");
             var hasBlock = levelsWithTlsBlock.Contains(entries[0].Value.Origin.Level);
             report(
                 entries[0].KeySpan,
                 $"Consul {Feature.TlsStanza.Since} and later log a warning at each start about {keys}.",
                 $"Write this instead, below `agent`: `{FormatInline(stanzas)}`.",
                 canFix && !hasBlock ? FixLines(entries, stanzas) ?? FixInline(entries, stanzas) : null,
-                fileHelp: $"Write this instead: `{FormatInline(stanzas)}`."
+                fileHelp: $"Move the values into the block `tls`, to {string.Join(", ", newKeys)}."
             );
         }
     }
