@@ -67,7 +67,7 @@ for host in "${agents[@]}"; do on_host "$host" "grep -rq . /var/log/consul-${hos
 title 'a new client'
 address=$(read_setting "$first" address) address=${address%.*}.250
 write_inventory "$settings" "datacenters: { $datacenter: { clients: { hosts: { added: { address: $address } } } } }"
-add_host added "$address"
+add_host added "$address" "${agents[-1]}/rootfs" # With these files, the machine answers the checks of services.
 if [[ $(read_setting "$first" service_manager) == supervisor ]]; then on added 'systemctl enable --now supervisor'; fi
 mkdir "$described/hosts/$datacenter/added"
 printf '%s\n' "address=$address" "$(grep -E '^(binary|version)=' "$first/install.conf")" \
