@@ -33,6 +33,33 @@ internal sealed class TokensRemoved : RiskRule
     {
         foreach (var datacenter in change.Datacenters)
             Check(datacenter, change.Pairs, report);
+        CheckReleasedAgents(change, report);
+    }
+
+    /// <summary>Reports agents that keep running with a token that is deleted because they become unmanaged.</summary>
+    private static void CheckReleasedAgents(TopologyChange change, Report report)
+    {
+        var released = change.Agents.Where(a => a.Old is { IsManaged: true } && a.New is { IsManaged: false });
+        if (!released.Any())
+            return;
+        var lost = ListTokens(change.Old).ExceptBy(ListTokens(change.New).Select(token => token.Name), t => t.Name);
+        var users = lost.SelectMany(token => token.Users, (_, user) => user.Agent.BundlePath).ToHashSet();
+        var agents = released.Where(a => a.Agent.Acl.IsOn && users.Contains(a.Old!.BundlePath)).ToList();
+        if (agents is not [{ Agent: var first }, ..])
+            return;
+        var hosts = agents.ConvertAll(agent => agent.Name);
+        report(
+            Severity.Error,
+            first.Sources.Managed?.Span ?? first.Span,
+            $"The deployment deletes the ACL tokens of {HostNames.Short(hosts)}, but no longer changes the files that "
+                + "have them. Servers then reject the updates of services and health checks.",
+            "To keep the tokens, set `acl: { issue_tokens: true }` beside `managed: false`. Once the new owner has "
+                + "installed other tokens, remove that line, and deploy with `--accept old-machines-fail`.",
+            hosts
+        );
+
+        static IEnumerable<AclToken> ListTokens(Topology topology) =>
+            topology.RequiredSecrets.Acl.SelectMany(acl => acl.Tokens);
     }
 
     private static void Check(DatacenterChange datacenter, Pairs pairs, Report report)

@@ -1,5 +1,4 @@
 using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
@@ -8,7 +7,6 @@ internal sealed class UnmanagedHostsNeedSecrets : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
-        CheckLostTokens(change, report);
         foreach (var secrets in change.Secrets)
         {
             var changed = secrets
@@ -37,31 +35,5 @@ internal sealed class UnmanagedHostsNeedSecrets : RiskRule
                 hosts
             );
         }
-    }
-
-    /// <summary>Reports agents that keep running with a token that is deleted because they become unmanaged.</summary>
-    private static void CheckLostTokens(TopologyChange change, Report report)
-    {
-        var released = change.Agents.Where(a => a.Old is { IsManaged: true } && a.New is { IsManaged: false });
-        if (!released.Any())
-            return;
-        var lost = ListTokens(change.Old).ExceptBy(ListTokens(change.New).Select(token => token.Name), t => t.Name);
-        var users = lost.SelectMany(token => token.Users, (_, user) => user.Agent.BundlePath).ToHashSet();
-        var agents = released.Where(a => a.Agent.Acl.IsOn && users.Contains(a.Old!.BundlePath)).ToList();
-        if (agents is not [{ Agent: var first }, ..])
-            return;
-        var hosts = agents.ConvertAll(agent => agent.Name);
-        report(
-            Severity.Warning,
-            first.Sources.Managed?.Span ?? first.Span,
-            $"The deployment deletes the ACL tokens of {HostNames.Short(hosts)}, but no longer changes the files that "
-                + "have them. Servers then reject the updates of services and health checks.",
-            "To keep the tokens, set `acl: { issue_tokens: true }` beside `managed: false`. Remove that line when the "
-                + "new owner has installed other tokens.",
-            hosts
-        );
-
-        static IEnumerable<AclToken> ListTokens(Topology topology) =>
-            topology.RequiredSecrets.Acl.SelectMany(acl => acl.Tokens);
     }
 }

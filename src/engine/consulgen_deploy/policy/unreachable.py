@@ -88,17 +88,22 @@ def find_tokens_in_use(facts: Facts) -> Iterator[str]:
         return
     names = {abbreviate_accessor(change.accessor): change.name for change in deleted}
     omitted = [host for host in facts.contract.hosts.values() if host.datacenter in facts.selection.omitted_datacenters]
+    managed = [*facts.selection.hosts, *omitted]
     # `contract.unmanaged` also lists the external hosts, whose `managed` is true. external.py protects those.
     unmanaged = [host for host in facts.contract.unmanaged if not host.managed]
-    candidates = [host for host in (*facts.selection.hosts, *omitted, *unmanaged) if is_unreachable(facts, host)]
-    records = [record for record in map(facts.state.find_record, candidates) if record and names.keys() & record.tokens]
-    if records:
-        tokens = sorted({names[token] for record in records for token in record.tokens if token in names})
-        yield (
-            f"This run can't reach {name_hosts(records)}, and would delete the token "
-            f"{list_names(tokens)}, which may still be in use there. Make the hosts reachable, or remove them from "
-            f"the inventory. To delete the tokens anyway, add {facts.options.format_accept(OLD_MACHINES)}."
-        )
+    for hosts, verb, advice in (
+        (managed, "can't reach", "Make the hosts reachable, or remove them from the inventory"),
+        (unmanaged, "doesn't manage", "To keep it, set `acl: { issue_tokens: true }` beside `managed: false`"),
+    ):
+        found = (facts.state.find_record(host) for host in hosts if is_unreachable(facts, host))
+        records = [record for record in found if record and names.keys() & record.tokens]
+        if records:
+            tokens = sorted({names[token] for record in records for token in record.tokens if token in names})
+            yield (
+                f"This run {verb} {name_hosts(records)}, and would delete the token {list_names(tokens)}, which may "
+                f"still be in use there. {advice}. To delete the tokens anyway, add "
+                f"{facts.options.format_accept(OLD_MACHINES)}."
+            )
     machines = list_machines_of_removed_pools(facts)
     if machines:
         yield (
