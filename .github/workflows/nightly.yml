@@ -28,7 +28,7 @@ jobs:
             versions: 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 1.22.7 2.1.1
             tests: an_upgrade_ a_failed_upgrade
           - name: older versions of Consul
-            versions: 1.1.0 1.6.5 1.7.3 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 1.22.7
+            versions: 1.1.0 1.6.5 1.7.3 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 1.22.7 2.1.1
             tests: >-
               ConfigEntryConsumerTests LateNetworkTests MutationTests ReloadTests SystemdMachineTests
               consul_finds_the_installed_configuration consul_reads_special_characters finds_a_client_that_is_far_ahead

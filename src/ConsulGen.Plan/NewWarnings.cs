@@ -10,6 +10,7 @@ internal static class NewWarnings
     public static ImmutableArray<Finding> Find(
         CompiledInventory? old,
         CompiledInventory next,
+        FindingPairs findings,
         List<Risk> risks,
         TopologyChange change
     )
@@ -24,7 +25,7 @@ internal static class NewWarnings
         warnings.RemoveAll(warning => risks.Exists(risk => Repeats(warning, risk)));
         // The plan lists these as not checked.
         warnings.RemoveAll(warning => warning.Rule == NewerConsul.Rule);
-        var unseen = new FindingPairs(old, next, change).FindNew(warnings).ToHashSet();
+        var unseen = findings.FindNew(warnings.Where(warning => !IsKnownBug(warning))).ToHashSet();
         var spread = ListSpreadLines(change);
         var added = ImmutableArray.CreateBuilder<Finding>();
         foreach (var warning in warnings)

@@ -47,7 +47,6 @@ public static class Planner
         var comparingBundle = settings.CommittedBundle is { } committed && old is not null && !next.HasErrors
             ? Task.Run(() => new BundleDifference(committed, old, next, settings.DeployEmitter, settings.ChangedPaths))
             : null;
-        var approval = Task.Run(() => ComputeApproval(old?.Source, next.Source));
         var change = Compare(old, topology, settings, canBuild, comparingBundle);
         var bundle = comparingBundle?.GetAwaiter().GetResult();
         var objects = change.Objects;
@@ -63,8 +62,9 @@ public static class Planner
         List<Risk> found = [.. risks, .. accepted.Select(item => item.Risk)];
         var unexplained = new UnexplainedChanges(change, text).Find(objects, bundle, settings.DeployedBy).ToList();
         var infos = next.Findings.Where(finding => finding.Severity == Severity.Info);
-        var newWarnings = NewWarnings.Find(old, next, found, change);
-        var notJudged = new UncheckedChanges(old, next, change, replaced, text);
+        var findings = new FindingPairs(old, next, change);
+        var newWarnings = NewWarnings.Find(old, next, findings, found, change);
+        var notJudged = new UncheckedChanges(old, next, change, findings, replaced, text);
         ImmutableArray<UncheckedChange> notChecked = next.HasErrors
             ? []
             : [.. settings.Unread, .. unexplained, .. notJudged.Find(risks, newWarnings)];
@@ -73,7 +73,7 @@ public static class Planner
             Errors = errors,
             OldErrors = [.. old?.Findings.Where(f => f.Severity == Severity.Error) ?? []],
             NewWarnings = newWarnings,
-            NewInfos = [.. new FindingPairs(old, next, change).FindNew(infos)],
+            NewInfos = [.. findings.FindNew(infos)],
             Accepted = accepted,
             Changes = ChangeList.Create(change, objects, text, settings.Hosts, notChecked),
             Unchecked = notChecked,
@@ -93,7 +93,7 @@ public static class Planner
         {
             Stages = stages,
             ChangesGenerator = bundle is not null && bundle.OldVersion != Manifest.OwnVersion,
-            Approval = approval.GetAwaiter().GetResult(),
+            Approval = new(() => ComputeApproval(old?.Source, next.Source)),
             Before = [.. tasks[Timing.Before]],
             After = [.. tasks[Timing.After]],
             Deployment =
@@ -290,9 +290,10 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
     public Deployment? Deployment { get; init; }
 
     /// <summary>
-    /// The value for <c>consulgen_approval</c>. Null if the plan is blocked, or if the playbook needs none.
+    /// The value for <c>consulgen_approval</c>. Null if the plan is blocked, and a null value if the playbook needs
+    /// none. It serializes both inventories, and few reports show it.
     /// </summary>
-    public string? Approval { get; init; }
+    public Lazy<string?>? Approval { get; init; }
 
     /// <summary>The Git commit of the old inventory, which the cluster needn't run. Null for a file.</summary>
     public string? Base { get; init; }

@@ -26,6 +26,7 @@ internal sealed class UncheckedChanges(
     CompiledInventory? old,
     CompiledInventory next,
     TopologyChange change,
+    FindingPairs findings,
     ReplacedLists replaced,
     ValueText text
 )
@@ -319,11 +320,11 @@ internal sealed class UncheckedChanges(
     private IEnumerable<UncheckedChange> ForFindings()
     {
         var unknown = next.Findings.Concat(next.Suppressed).Where(finding => finding.Rule == NewerConsul.Rule);
-        foreach (var finding in new FindingPairs(old, next, change).FindNew(unknown))
+        foreach (var finding in findings.FindNew(unknown))
             yield return new UncheckedChange("a key or value of a newer Consul", finding.Message, finding.Span);
 
         var hidden = next.Suppressed.Where(NeedsReview);
-        foreach (var finding in new FindingPairs(old, next, change).FindNew(hidden).DistinctBy(f => f.Rule))
+        foreach (var finding in findings.FindNew(hidden).DistinctBy(f => f.Rule))
             yield return new UncheckedChange($"the ignored rule {finding.Rule}", finding.Message, finding.Span);
     }
 

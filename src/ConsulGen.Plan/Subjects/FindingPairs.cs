@@ -11,6 +11,7 @@ namespace ConsulGen.Plan;
 internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory next, TopologyChange change)
 {
     private readonly FindingSubjects _newSubjects = new(next);
+    private FindingSubjects? _oldSubjects;
     private bool? _renamesAgentKeys;
 
     /// <summary>The keys in the new inventory whose values have changed for a host or the cluster.</summary>
@@ -32,7 +33,7 @@ internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory nex
         if (old is null || asked.Count == 0)
             return asked;
         var rules = asked.Select(finding => finding.Rule).ToHashSet();
-        var before = Locate(old, new FindingSubjects(old), rules);
+        var before = Locate(old, _oldSubjects ??= new(old), rules);
         var after = Locate(next, _newSubjects, rules);
         if (before.Count == 0)
             return asked;

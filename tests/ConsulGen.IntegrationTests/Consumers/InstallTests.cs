@@ -147,29 +147,29 @@ public class InstallTests
     /// The new binary accepts the configuration, but does not run. Another minor version may have changed the data.
     /// </summary>
     [ConditionalTheory(Needs.Systemd)]
-    [ConsulRelease("1.21.4")]
+    [ConsulRelease("1.22.7")]
     public void a_failed_upgrade_of_a_server_goes_back_only_within_a_minor_version(string version)
     {
         var said = SystemdMachine.Tell(
             version,
             Functions + TestScript.Read("install/failed-upgrade.sh"),
-            ("old", Inventory("1.21.4, binary: /opt/bin/consul", "systemd", SystemdMachine.Address)),
-            ("patch", Inventory("1.21.5, binary: /opt/bin/consul", "systemd", SystemdMachine.Address)),
-            ("new", Inventory("1.22.2, binary: /opt/bin/consul", "systemd", SystemdMachine.Address))
+            ("old", Inventory("1.22.7, binary: /opt/bin/consul", "systemd", SystemdMachine.Address)),
+            ("patch", Inventory("1.22.8, binary: /opt/bin/consul", "systemd", SystemdMachine.Address)),
+            ("new", Inventory("2.0.4, binary: /opt/bin/consul", "systemd", SystemdMachine.Address))
         );
 
         Assert.Equal(
             """
             server1: 3 files changed, consul started
-            server1: copy Consul 1.22.2 to /opt/bin/consul-1.22.2 first
-            server1: /opt/bin/consul-1.22.2 doesn't run as Consul 1.22.2. `/opt/bin/consul-1.22.2 version` says: NOEXEC
+            server1: copy Consul 2.0.4 to /opt/bin/consul-2.0.4 first
+            server1: /opt/bin/consul-2.0.4 doesn't run as Consul 2.0.4. `/opt/bin/consul-2.0.4 version` says: NOEXEC
             server1: 4 files would be changed, consul needs a restart
             server1: the old files are back
-            consul-1.21.4
+            consul-1.22.7
             active
-            server1: consul is down, and keeps Consul 1.22.2, which may have changed its data. Consul 1.21.4 ran before.
-            server1: consul is down, and keeps Consul 1.22.2, which may have changed its data
-            consul-1.22.2
+            server1: consul is down, and keeps Consul 2.0.4, which may have changed its data. Consul 1.22.7 ran before.
+            server1: consul is down, and keeps Consul 2.0.4, which may have changed its data
+            consul-2.0.4
             server1: 4 files changed, consul started
 
             """,
@@ -338,24 +338,23 @@ public class InstallTests
 
     /// <summary>The old package is gone, so only the operator can bring the server back.</summary>
     [ConditionalTheory(Needs.Systemd)]
-    [ConsulRelease("1.21.4")]
+    [ConsulRelease("1.22.7")]
     public void a_failed_upgrade_of_a_package_names_the_version_to_install_again(string version)
     {
         const string External = ", install: external, binary: /opt/consul-bin";
         var said = SystemdMachine.Tell(
             version,
             Functions + TestScript.Read("install/failed-package-upgrade.sh"),
-            ("old", Inventory("1.21.4" + External, "systemd", SystemdMachine.Address)),
-            ("1.21.5", Inventory("1.21.5" + External, "systemd", SystemdMachine.Address)),
-            ("1.22.2", Inventory("1.22.2" + External, "systemd", SystemdMachine.Address))
+            ("old", Inventory("1.22.7" + External, "systemd", SystemdMachine.Address)),
+            ("1.22.8", Inventory("1.22.8" + External, "systemd", SystemdMachine.Address)),
+            ("2.0.4", Inventory("2.0.4" + External, "systemd", SystemdMachine.Address))
         );
 
         const string Cause = "server1: consul did not restart: ==> cannot load data\n";
-        // A host with Consul 1.22 has three more files, for consul-bind-address.socket.
         Assert.Matches(
-            $"^{Cause}.*but consul is down. Consul 1.21.4 ran before: install it again.*\n"
+            $"^{Cause}.*but consul is down. Consul 1.22.7 ran before: install it again.*\n"
                 + "server1: 0 files changed, consul started\n"
-                + $"{Cause}server1: consul is down.*install Consul 1.21.4 again.*snapshot.*\n"
+                + $"{Cause}server1: consul is down.*install Consul 1.22.7 again.*snapshot.*\n"
                 + "server1: 3 files changed, consul started\n$",
             said
         );
@@ -446,7 +445,7 @@ public class InstallTests
     }
 
     [ConditionalTheory(Needs.Systemd, "setpriv")]
-    [ConsulRelease("1.21.4")]
+    [ConsulRelease("2.1.1")]
     public void what_the_agent_really_runs_with_is_compared(string version)
     {
         const string Acl =
@@ -469,10 +468,10 @@ public class InstallTests
             server1: 0 files changed, consul reloaded
             "dns"
             Anonymous Token
-            needs_program /opt/bin/consul-1.21.4
-            problem /opt/bin/consul-1.21.4 isn't the binary that ConsulGen installed
+            needs_program /opt/bin/consul-2.1.1
+            problem /opt/bin/consul-2.1.1 isn't the binary that ConsulGen installed
             action restart
-            server1: copy Consul 1.21.4 to /opt/bin/consul-1.21.4 first
+            server1: copy Consul 2.1.1 to /opt/bin/consul-2.1.1 first
             server1: 0 files changed, consul restarted
             backup unproven
             action restart

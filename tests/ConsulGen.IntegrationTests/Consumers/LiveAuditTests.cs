@@ -347,7 +347,7 @@ public sealed class LiveAuditTests
     }
 
     [ConditionalTheory(Needs.Consul)]
-    [ConsulRelease("1.7.3", "1.21.4")]
+    [ConsulRelease("1.7.3", "2.1.1")]
     public void finds_a_client_that_is_far_ahead_of_its_server(string old, string version)
     {
         using var agents = new LoopbackAgents(version);

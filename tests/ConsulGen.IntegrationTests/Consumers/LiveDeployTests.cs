@@ -230,7 +230,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     }
 
     [ConditionalTheory(Needs.Lab, "unbound")]
-    [ConsulRelease("1.21.4", "1.22.7")]
+    [ConsulRelease("1.22.7", "2.1.1")]
     [ConsulRelease("1.21.4", "2.1.1")]
     public void an_upgrade_replaces_a_pool_of_servers(string old, string version) =>
         Run("pools-servers", old, $"NEXT={version}", inventoryName: "pools");
@@ -285,26 +285,26 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulRelease("1.8.4", "1.10.11")]
     [ConsulRelease("1.10.11", "1.12.9")]
     [ConsulRelease("1.18.2", "1.21.4")]
-    [ConsulRelease("1.21.4", "1.22.7")]
+    [ConsulRelease("1.22.7", "2.1.1")]
     [ConsulRelease("1.21.4", "2.1.1")]
     public void an_upgrade_loses_no_write(string old, string version) => Run("upgrade", old, $"NEXT={version}");
 
     [ConditionalTheory(Needs.Lab, "git", "jq", "script")]
-    [ConsulRelease("1.21.4", "1.22.7")]
+    [ConsulRelease("1.22.7", "2.1.1")]
     public void an_upgrade_works_in_one_environment(string old, string version) =>
         Run("environments", old, $"NEXT={version}", inventoryName: "environments");
 
     [ConditionalTheory(Needs.Lab)]
-    [ConsulRelease("1.21.4", "1.22.7")]
+    [ConsulRelease("1.22.7", "2.1.1")]
     public void an_upgrade_works_after_a_takeover(string old, string version) =>
         Run("take-over", old, $"VERSION={old} NEXT={version} LAYOUT=zip", inventoryName: "take-over");
 
     [ConditionalTheory(Needs.Lab, "script", "git")]
-    [ConsulRelease("1.21.4", "1.22.7")]
+    [ConsulRelease("1.22.7", "2.1.1")]
     public void an_upgrade_by_hand_is_drift(string old, string version) => Run("drift", old, $"NEXT={version}");
 
     [ConditionalTheory(Needs.Lab, "mkfs.ext4", "fsfreeze", "/dev/loop-control")]
-    [ConsulRelease("1.21.4", "1.22.7")]
+    [ConsulRelease("1.22.7", "2.1.1")]
     public void an_upgrade_survives_a_power_cut(string old, string version) => Run("power", old, $"NEXT={version}");
 
     [ConditionalTheory(Needs.Lab, "mkfs.ext4", "fsfreeze", "/dev/loop-control")]

@@ -143,7 +143,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
     [ConsulRelease("1.8.4", "1.10.11")]
     [ConsulRelease("1.10.11", "1.12.9")]
     [ConsulRelease("1.18.2", "1.21.4")]
-    [ConsulRelease("1.21.4", "1.22.7")]
+    [ConsulRelease("1.22.7", "2.1.1")]
     [ConsulRelease("1.21.4", "2.1.1")]
     public void an_upgrade_stops_at_a_full_disk(string old, string version) =>
         Check(

@@ -103,7 +103,9 @@ public sealed class SubjectTests
             List<Risk> found = [.. risks, .. hashed.Accepted.Select(accepted => Hash(accepted.Risk))];
             hashed = hashed with { Risks = [.. risks] };
             // A plan with a reader's error has no warnings.
-            var warnings = NewWarnings.Find(Hash(before), Hash(after), found, hashed.Change);
+            var (hashedOld, hashedNew) = (Hash(before), Hash(after));
+            var findings = new FindingPairs(hashedOld, hashedNew, hashed.Change);
+            var warnings = NewWarnings.Find(hashedOld, hashedNew, findings, found, hashed.Change);
             if (!hashed.NewWarnings.IsEmpty || !after.HasErrors)
                 hashed = hashed with { NewWarnings = warnings };
 

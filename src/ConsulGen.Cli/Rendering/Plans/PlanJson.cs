@@ -33,7 +33,7 @@ internal static class PlanJson
             ["prune"] = List(plan.Deployment?.Prune ?? []),
             ["new_cluster"] = plan.Deployment?.StartsCluster ?? false,
             ["command"] = plan.Deployment?.Command,
-            ["approval"] = plan.Approval,
+            ["approval"] = plan.Approval?.Value,
             ["after"] = List(plan.After),
             ["closing"] = PlanText.Closing(plan),
         };

@@ -66,8 +66,8 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
             yield return command;
         if (plan.Deployment is { } deployment)
             yield return deployment.Command;
-        if (plan is { Approval: { } approval, Change.New: { Deploy.Vendor: true } next } && next.SshHosts.Any())
-            yield return $"# If you run the playbook yourself, add -e consulgen_approval={approval}";
+        if (plan.Change.New is { Deploy.Vendor: true } next && next.SshHosts.Any() && plan.Approval?.Value is { } code)
+            yield return $"# If you run the playbook yourself, add -e consulgen_approval={code}";
     }
 
     public void Write(ChangePlan plan)

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # InstallTests runs this script.
 look() { run check "${1-good}" --porcelain --restart | grep -E '^(problem|needs|action|backup)'; }
-copy() { cp --remove-destination /usr/local/bin/consul /opt/bin/consul-1.21.4; }
+copy() { cp --remove-destination /usr/local/bin/consul /opt/bin/consul-2.1.1; }
 mkdir /opt/bin
 copy
 touch /etc/token
@@ -18,12 +18,12 @@ grep -oE '"(default|dns)"' /opt/consul/acl-tokens.json
 CONSUL_HTTP_TOKEN='' consul acl token read -self | grep -o 'Anonymous Token'
 
 copy
-echo >>/opt/bin/consul-1.21.4
+echo >>/opt/bin/consul-2.1.1
 systemctl restart consul
 look
 install good --restart | cut -d. -f1-5
 copy
-echo /opt/bin/consul-1.21.4 >>/var/lib/consulgen/programs
+echo /opt/bin/consul-2.1.1 >>/var/lib/consulgen/programs
 install good --restart | tail -n 1
 look
 look unit

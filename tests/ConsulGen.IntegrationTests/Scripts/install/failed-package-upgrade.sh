@@ -11,5 +11,5 @@ upgrade() { # VERSION
 }
 cp /usr/local/bin/consul /opt/consul-bin
 install old >/dev/null
-upgrade 1.21.5
-upgrade 1.22.2
+upgrade 1.22.8
+upgrade 2.0.4

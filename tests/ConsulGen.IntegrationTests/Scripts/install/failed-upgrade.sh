@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # InstallTests runs this script.
 mkdir /opt/bin
-cp /usr/local/bin/consul /opt/bin/consul-1.21.4
+cp /usr/local/bin/consul /opt/bin/consul-1.22.7
 install old | tail -n 1
 install new --restart
-for version in 1.21.5 1.22.2; do
+for version in 1.22.8 2.0.4; do
     printf '%s\n' '#!/bin/bash' "echo Consul v$version; [[ \$1 != agent ]]" >/opt/bin/consul-$version
 done
 install new --restart
