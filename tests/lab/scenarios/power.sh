@@ -28,6 +28,15 @@ cut_during() { # WHAT SECONDS: of one host or of all servers, at a random moment
     wait $run || :
     for host in "${running[@]}"; do eventually on "$host" 'curl -s 127.0.0.1:8500/v1/status/leader'; done
     [[ ! -e $LAB/run/deployed ]] || come_back "${hosts[@]}"
+    succeeds deploy --take-lock --prune-all || start_again
+}
+
+# Consul doesn't sync a new node ID, so a cut in a server's first second loses it. The error says what to do.
+start_again() {
+    local host lost
+    [[ ! -e $LAB/run/deployed ]]
+    lost=$(grep -oP '^Error: \K\w+(?=: /opt/consul/node-id is empty)' "$output")
+    for host in $lost; do on "$host" 'mv /opt/consul /opt/consul.away'; done
     succeeds deploy --take-lock --prune-all
 }
 

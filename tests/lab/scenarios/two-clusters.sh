@@ -155,7 +155,8 @@ start_exporter() { # HOST
 title 'two clusters'
 mkdir "$team" && cd "$team"
 cp "$INVENTORY" prod.yml
-sed -e 's/^name: .*/name: staging/' -e '/alertmanagers:/d' -e 's/ignore: {/& single-server: a small lab,/' \
+sed -e 's/^name: .*/name: staging/' -e 's/alertmanagers:.*/alertmanagers: []/' \
+    -e 's/ignore: {/& single-server: a small lab,/' \
     -e 's/10\.0\.1\.1/10.5.1.1/' -e 's/"server\[1:3\]".*/server1: { address: 10.5.0.1 }/' prod.yml >staging.yml
 cp "$HOME/hosts.ini" "$HOME/prod.ini"
 sed '/ansible_host=/d' "$HOME/hosts.ini" >"$HOME/staging.ini"

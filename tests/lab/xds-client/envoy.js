@@ -16,6 +16,7 @@ const COMPILED = path.join(__dirname, "protocol.json");
 const CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
 const ENDPOINTS = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
 const LISTENERS = "type.googleapis.com/envoy.config.listener.v3.Listener";
+const SECRETS = "type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret";
 const METHOD = "/envoy.service.discovery.v3.AggregatedDiscoveryService/DeltaAggregatedResources";
 
 function compile() {
@@ -37,13 +38,17 @@ function compile() {
     fs.writeFileSync(COMPILED, JSON.stringify(root.toJSON()));
 }
 
+function readKey(certificate) {
+    if (certificate?.private_key.filename) fs.readFileSync(certificate.private_key.filename);
+}
+
 class Proxy {
     constructor(bootstrap) {
         this.bootstrap = bootstrap;
         this.protocol = protobuf.Root.fromJSON(JSON.parse(fs.readFileSync(COMPILED)));
         this.listeners = new Map();
         this.listenerErrors = [];
-        this.rejected = { [CLUSTERS]: 0, [LISTENERS]: 0 };
+        this.rejected = { [CLUSTERS]: 0, [LISTENERS]: 0, [SECRETS]: 0 };
         this.updates = Promise.resolve();
         const { address, port_value } = bootstrap.admin.address.socket_address;
         http.createServer((request, response) => this.answer(request, response)).listen(port_value, address);
@@ -59,6 +64,7 @@ class Proxy {
                 `cluster_manager.cds.update_rejected: ${this.rejected[CLUSTERS]}`,
                 `control_plane.connected_state: ${Number(this.isConnected)}`,
                 `listener_manager.lds.update_rejected: ${this.rejected[LISTENERS]}`,
+                `sds.key.update_rejected: ${this.rejected[SECRETS]}`,
             ],
         };
         for (const line of pages[request.url.split("?")[0]] ?? []) response.write(`${line}\n`);
@@ -99,8 +105,10 @@ class Proxy {
     async receive({ type_url, nonce, resources, removed_resources }) {
         const items = resources.map((item) => this.decode(item.resource));
         const answer = { type_url, response_nonce: nonce };
+        const contexts = type_url === CLUSTERS ? items.flatMap((item) => this.findTlsContext(item) ?? []) : [];
         try {
-            if (type_url === CLUSTERS) items.forEach((item) => this.readKeys(item));
+            contexts.flatMap((context) => context.tls_certificates).forEach(readKey);
+            if (type_url === SECRETS) items.map((item) => item.tls_certificate).forEach(readKey);
             if (type_url === LISTENERS) await this.updateListeners(items, removed_resources);
         } catch ({ message }) {
             console.log(`update rejected: ${message}`);
@@ -113,6 +121,9 @@ class Proxy {
         for (const cluster of items) console.log(`cluster ${cluster.name.split(".")[0]}`);
         const names = items.filter((cluster) => cluster.type === "EDS").map((cluster) => cluster.name);
         if (names.length > 0) this.stream.write({ type_url: ENDPOINTS, resource_names_subscribe: names });
+        // Consul 2.x sends a cluster's certificate as a secret of its own.
+        const secrets = contexts.flatMap((tls) => tls.tls_certificate_sds_secret_configs).map(({ name }) => name);
+        if (secrets.length > 0) this.stream.write({ type_url: SECRETS, resource_names_subscribe: secrets });
         if (!this.hasAskedForListeners) this.stream.write({ type_url: LISTENERS });
         this.hasAskedForListeners = true;
     }
@@ -129,10 +140,8 @@ class Proxy {
         throw failure.reason;
     }
 
-    readKeys({ transport_socket }) {
-        if (!transport_socket) return;
-        for (const { private_key } of this.decode(transport_socket.typed_config).common_tls_context.tls_certificates)
-            if (private_key.filename) fs.readFileSync(private_key.filename);
+    findTlsContext({ transport_socket }) {
+        return transport_socket && this.decode(transport_socket.typed_config).common_tls_context;
     }
 
     decode({ type_url, value }) {
