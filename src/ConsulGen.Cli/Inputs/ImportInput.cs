@@ -183,7 +183,8 @@ internal sealed class ImportInput
     {
         try
         {
-            return new(InputFile.ReadText(path, Limits.Bytes));
+            // The search of a directory follows no link.
+            return new(InputFile.ReadText(path, Limits.Bytes, isLinkChecked: !isNamed));
         }
         catch (InputException e) when (!isNamed)
         {
