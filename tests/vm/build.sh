@@ -45,7 +45,7 @@ write_file() {
 
 install_packages() {
     if [[ ! -d $packages_root ]]; then
-        rm -rf -- "$packages_root.new"
+        rm -rf --one-file-system -- "$packages_root.new" # A killed build leaves its mounts.
         mmdebstrap --variant=important --dpkgopt=force-unsafe-io --aptopt='Acquire::Check-Valid-Until "false"' \
             --include="${PACKAGES[*]}" bookworm "$packages_root.new"
         mv -- "$packages_root.new" "$packages_root"

@@ -160,17 +160,17 @@ public class InstallTests
 
         Assert.Equal(
             """
-            server1: 3 files changed, consul started
+            server1: 6 files changed, consul started
             server1: copy Consul 2.0.4 to /opt/bin/consul-2.0.4 first
             server1: /opt/bin/consul-2.0.4 doesn't run as Consul 2.0.4. `/opt/bin/consul-2.0.4 version` says: NOEXEC
-            server1: 4 files would be changed, consul needs a restart
+            server1: 1 file would be changed, consul needs a restart
             server1: the old files are back
             consul-1.22.7
             active
             server1: consul is down, and keeps Consul 2.0.4, which may have changed its data. Consul 1.22.7 ran before.
             server1: consul is down, and keeps Consul 2.0.4, which may have changed its data
             consul-2.0.4
-            server1: 4 files changed, consul started
+            server1: 1 file changed, consul started
 
             """,
             Regex.Replace(Regex.Replace(said, "timeout: .*Permission denied", "NOEXEC"), " To roll back.*", "")
@@ -355,7 +355,7 @@ public class InstallTests
             $"^{Cause}.*but consul is down. Consul 1.22.7 ran before: install it again.*\n"
                 + "server1: 0 files changed, consul started\n"
                 + $"{Cause}server1: consul is down.*install Consul 1.22.7 again.*snapshot.*\n"
-                + "server1: 3 files changed, consul started\n$",
+                + "server1: 0 files changed, consul started\n$",
             said
         );
     }

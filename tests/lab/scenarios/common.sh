@@ -22,8 +22,9 @@ never_says() { ! grep -E -- "$1" "$output"; }
 
 changed_nothing() {
     local findings='^[^ ]+:[0-9]+:[0-9]+: |^[ 0-9]+\| |^  help: ' # of the build
+    local waits="waiting for|^  [^ ]+ doesn't replicate new writes$" # as after a boot
     says 'is up to date' &&
-        ! grep -vE "$findings|^(Note|Pending): |compared|waiting for|is up to date|web UI|^$" "$output"
+        ! grep -vE "$findings|$waits|^(Note|Pending): |compared|is up to date|web UI|^$" "$output"
 }
 
 change() { # TITLE [SED EXPRESSION...] [-- OPTION OF apply...]
