@@ -142,10 +142,10 @@ test_an_outdated_bundle_is_the_verdict() {
 }
 
 test_the_pattern_that_ignores_a_file_of_the_bundle_is_named() {
-    echo secrets.json >.gitignore
+    echo setup.sh >.gitignore
     build
     bundles=output fails
-    comment_says 'the pattern .secrets.json. at ..gitignore:1'
+    comment_says 'the pattern .setup.sh. at ..gitignore:1'
 }
 
 test_an_older_commit_never_replaces_the_comment() {
