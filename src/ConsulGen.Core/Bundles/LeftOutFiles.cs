@@ -35,11 +35,10 @@ public static class LeftOutFiles
         (file, host with { LeftOutFiles = OptionalFiles.None }) switch
         {
             (OptionalFiles.BindAddress, Agent agent) => RaftReplay.CanUseSocket(agent),
-            (OptionalFiles.FirewallCheck, not Agent { Install.Systemd: false }) =>
-                host.InstalledFirewall is not null,
+            (OptionalFiles.FirewallCheck, not Agent { Install.Systemd: false }) => host.Firewall is not null,
             (OptionalFiles.KeepalivedSysctl, LoadBalancer balancer) => balancer.Vip is not null,
             (OptionalFiles.NftablesDropIn or OptionalFiles.NftablesWatch, _) =>
-                host.InstalledFirewall == FirewallTool.Nftables,
+                host.Firewall?.Tool == FirewallTool.Nftables,
             (OptionalFiles.NginxDropIn or OptionalFiles.NginxSysctl, LoadBalancer balancer) =>
                 balancer.Kind == BalancerSoftware.Nginx,
             (OptionalFiles.Rejoin, Agent agent) => agent.HasRejoinUnit,

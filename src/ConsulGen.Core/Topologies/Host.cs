@@ -90,9 +90,6 @@ public closed record Host(string Name, string Datacenter, string Address, Source
     /// <summary>The settings of <c>firewall</c>, or null without a firewall.</summary>
     public Firewall? Firewall { get; init; }
 
-    /// <summary>The tool for which the bundle has rules. Null without a firewall, or without any rule.</summary>
-    public virtual FirewallTool? InstalledFirewall => Firewall?.Tool;
-
     /// <summary>The inventory's <c>firewall.allow</c> if the host has no <c>firewall.tool</c>, by port.</summary>
     public MapValue UnenforcedAllow { get; init; } = MapValue.Empty;
 

@@ -33,10 +33,6 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
     /// <summary>The IP address that it shares with other load balancers. Null if there is none.</summary>
     public ScalarValue? Vip { get; init; }
 
-    /// <remarks>A site's ports belong to all sites, so they get no rule. In nftables, VRRP needs none either.</remarks>
-    public override FirewallTool? InstalledFirewall =>
-        Listeners.IsEmpty && (Vip is null || Firewall?.Tool == FirewallTool.Nftables) ? null : Firewall?.Tool;
-
     /// <summary>The address that clients use.</summary>
     public string PublicAddress => Vip?.Text ?? Address;
 

@@ -49,7 +49,7 @@ load_firewall_and_report() {
 print_firewall_test() {
     local name=${conf[firewall_name]-}
     case ${conf[firewall]-} in
-        nftables) echo "nft list chain inet $name input | grep -q dport" ;;
+        nftables) echo "nft list chain inet $name input | grep -q -e dport -e iif" ;;
         ufw) echo "iptables -w -C INPUT -j ufw-before-input && ufw status | grep -q ALLOW" ;;
         firewalld)
             # firewalld uses nftables or iptables, and also works on a host without the command nft.

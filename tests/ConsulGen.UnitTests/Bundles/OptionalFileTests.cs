@@ -41,38 +41,6 @@ public sealed class OptionalFileTests
     }
 
     [Theory]
-    [InlineData("nftables", "", false)]
-    [InlineData("ufw", "", false)]
-    [InlineData("nftables", "vip: 10.0.0.100", false)]
-    [InlineData("ufw", "vip: 10.0.0.100", true)]
-    [InlineData("nftables", "listeners: { servers: [dns] }", true)]
-    public void a_load_balancer_gets_a_firewall_only_if_that_has_a_rule(string tool, string line, bool expected)
-    {
-        var compilation = Inputs.Compile(
-            $$"""
-            consul: { version: 2.1.1 }
-            acl: true
-            gossip: true
-            tls: true
-            ui: true
-            firewall: {{tool}}
-            datacenters:
-              dc1:
-                servers: { agent: { addresses: { dns: 0.0.0.0 } }, hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
-                load_balancers:
-                  site: { server_name: consul.example.org, ssl_certificate: /a.pem, ssl_certificate_key: /a.key }
-                  {{line}}
-                  hosts: { "lb[1:2]": { address: "10.0.2.[1:2]" } }
-            """
-        );
-
-        var files = Inputs.Built(compilation, vendor: true).Files.Where(file => file.Path.Contains("/lb1/")).ToList();
-
-        Assert.NotEmpty(files);
-        Assert.Equal(expected, files.Exists(file => file.Text.Contains("firewall", StringComparison.Ordinal)));
-    }
-
-    [Theory]
     [InlineData("consul.service: false", "invalid-template")]
     [InlineData("consul.service: true", "invalid-template")]
     public void a_required_file_stays(string templates, string rule) =>

@@ -18,12 +18,12 @@ internal sealed class FirewallEmitter : IHostEmitter
 
     public IEnumerable<HostFile> Emit(Host host, Topology topology)
     {
-        if (host.InstalledFirewall is not { } tool)
+        if (host.Firewall is not { Tool: var tool })
             yield break;
         // The load balancers of a machine share a proxy, and so the rules for its ports.
         List<Host> hosts = [host];
         if (host is LoadBalancer)
-            hosts = [.. topology.Managed.MachineOf(host).LoadBalancers.Where(b => b.InstalledFirewall == tool)];
+            hosts = [.. topology.Managed.MachineOf(host).LoadBalancers.Where(b => b.Firewall?.Tool == tool)];
         var templates = topology.TemplatesFor(hosts[0]);
         var unit = new FirewallUnit(host);
         var protectedUnit = host is LoadBalancer balancer ? balancer.Kind.Unit : host.Unit;

@@ -62,7 +62,7 @@ internal static class HostRequirements
         yield return agent is { Install.Systemd: false, ActiveBackup: not null } ? "crontab cron or cronie" : null;
         yield return agent?.ActiveBackup is null ? null : "gzip gzip";
         yield return RunsEnvoy(agent) ? "envoy envoy" : null;
-        yield return host.InstalledFirewall switch
+        yield return host.Firewall?.Tool switch
         {
             FirewallTool.Nftables => "nft nftables",
             FirewallTool.Firewalld => "firewall-cmd firewalld",

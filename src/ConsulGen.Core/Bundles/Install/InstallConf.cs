@@ -166,7 +166,7 @@ internal static class InstallConf
             Set(text, "extra_unit", $"{name} {kind.ToString().ToLowerInvariant()}");
         foreach (var (name, value) in HostRequirements.List(host, files).Concat(ofProxy))
             Set(text, name, value);
-        if (host.InstalledFirewall is not { } tool)
+        if (host.Firewall is not { Tool: var tool })
             return;
         var firewall = FirewallEmitter.Describe(host);
         Set(text, "firewall", tool.ToString().ToLowerInvariant());

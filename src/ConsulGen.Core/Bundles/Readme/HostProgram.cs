@@ -46,9 +46,9 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
                 "SELinux",
                 "If it is on, its policy lets the proxy connect anywhere, **on the whole machine**."
             );
-        if (host.InstalledFirewall is not null)
+        if (host.Firewall is not null)
             yield return (ExtraUnit.ForFirewall(host).Name, "Loads the firewall rules for Consul's ports.");
-        if (host.InstalledFirewall == FirewallTool.Nftables && host.Keeps(OptionalFiles.NftablesWatch))
+        if (host.Firewall?.Tool == FirewallTool.Nftables && host.Keeps(OptionalFiles.NftablesWatch))
             yield return (ExtraUnit.ForFirewallWatcher(host).Name, "Restores the firewall rules after a flush.");
         foreach (var file in topology.GetCustomFiles(host))
             yield return (file.File.Path, "A file from `files` in the inventory.");

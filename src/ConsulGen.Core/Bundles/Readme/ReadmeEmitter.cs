@@ -251,8 +251,8 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
             yield return "curl";
         if (host is Agent { Install.Supervisor: true })
             yield return "supervisor";
-        if (host.InstalledFirewall is { } firewall)
-            yield return firewall.ToString().ToLowerInvariant();
+        if (host.Firewall is { } firewall)
+            yield return firewall.Tool.ToString().ToLowerInvariant();
         if (host is Agent agent && HostRequirements.RunsEnvoy(agent))
             yield return $"Envoy {EnvoyVersions.For(agent.Version)}".TrimEnd();
         if (host is Agent { Resolver: { } resolver })

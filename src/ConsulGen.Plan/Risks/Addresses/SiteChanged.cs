@@ -60,7 +60,8 @@ internal sealed class SiteChanged : RiskRule
     {
         if (successors.Count == 0)
             return "no longer answer";
-        if (successors.Find(next => next.Address == old.Address) is not { } kept)
+        // Behind a virtual IP, a site still listens on its machine's own address.
+        if (successors.Find(next => next.Address == old.Address || next.Host.Address == old.Address) is not { } kept)
             return $"no longer answer at {old.Address}";
         return old.Site.IsDefaultServer && !kept.Site.IsDefaultServer ? "no longer answer for other names" : null;
     }

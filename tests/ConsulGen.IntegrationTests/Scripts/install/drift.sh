@@ -29,7 +29,7 @@ look
 look unit
 
 cp /opt/bin/consul /opt/bin/launcher
-mkdir /etc/systemd/system/consul.service.d
+mkdir -p /etc/systemd/system/consul.service.d
 printf '[Service]\nExecStart=\nExecStart=/opt/bin/launcher agent -config-dir /etc/consul.d\n' \
     >/etc/systemd/system/consul.service.d/launcher.conf
 systemctl daemon-reload && systemctl restart consul
