@@ -76,6 +76,7 @@ internal sealed class MutationBase
         {
             ["consulgen"] = 1,
             ["consul"] = new JsonObject { ["version"] = _version },
+            ["lint"] = Parse("""{ "ignore": { "server-can-lose-entries": "The server never starts." } }"""),
             ["datacenters"] = new JsonObject { ["dc1"] = datacenter },
         };
         return Inputs.Compile(
