@@ -12,10 +12,10 @@ internal sealed class ServiceNameMisspelled : RiskRule
     {
         var renamed =
             from agent in change.New.Agents
-            from service in agent.Services
+            from service in agent.AllServices
             where !change.Old.Effects.Catalog.Find(agent.Datacenter, service.Name).Any()
             let old = change.Pairs.Hosts.Find(agent).Old as Agent
-            from name in old?.Services.Select(other => other.Name).Distinct() ?? []
+            from name in old?.AllServices.Select(other => other.Name).Distinct() ?? []
             where IsOneLetterAway(name, service.Name) && Count(agent, name) < Count(old, name)
             group (Agent: agent, service.Definition) by (Old: name, New: service.Name);
         foreach (var instances in renamed)
@@ -33,7 +33,7 @@ internal sealed class ServiceNameMisspelled : RiskRule
     private static SourceSpan FindSpan(MapValue service) =>
         service["name"] is { Span.Exists: true } name ? name.Span : service.Span;
 
-    private static int Count(Agent agent, string name) => agent.Services.Count(service => service.Name == name);
+    private static int Count(Agent agent, string name) => agent.AllServices.Count(service => service.Name == name);
 
     /// <summary>Another digit is a new version or shard, and no typo. Consul ignores the case of names.</summary>
     private static bool IsOneLetterAway(string old, string next) =>
