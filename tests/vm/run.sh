@@ -7,7 +7,7 @@
 #   VM_SSH_CONFIG  for `ssh -F "$VM_SSH_CONFIG" 10.0.0.1`
 #   VM_FAMILY      the machine's os_family: debian or redhat
 #   VM_RUN         a temporary directory. Its file `console` has what the machine prints.
-# It needs root and the package qemu-system-x86. Without KVM, it emulates the machine, which needs a core to itself.
+# It needs root and the package qemu-system-x86, but no hardware virtualization. The emulation needs a core to itself.
 set -euo pipefail
 
 if [[ ${1-} != --in-namespace ]]; then exec unshare --net bash "$0" --in-namespace "$@"; fi
@@ -38,7 +38,7 @@ END
 
 # With snapshot=on, the machine's changes go to a temporary file.
 start_machine() {
-    qemu-system-x86_64 -accel kvm -accel tcg -cpu qemu64 -m 1536 -nodefaults -display none \
+    qemu-system-x86_64 -accel tcg -cpu qemu64 -m 1536 -nodefaults -display none \
         -kernel "$directory/kernel" -initrd "$directory/initrd" \
         -append "root=/dev/vda rw console=ttyS0 quiet mitigations=off audit=1 lsm=$security_module" \
         -drive "file=$directory/$security_module.img,format=raw,if=virtio,snapshot=on" \
