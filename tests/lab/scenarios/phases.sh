@@ -14,7 +14,7 @@ turn_on() { # KIND
     done
 }
 
-change 'first start' '/^tls:/d' 's/^acl:.*/acl: false/' '/^backup:/d' '/^firewall:/d' '/web2:/d'
+change 'first start' '/^tls:/d' 's/^acl:.*/acl: false/' '/^backup:/d' '/^firewall:/d' '/client_addr:/d' '/web2:/d'
 cp "$INVENTORY" "$HOME/deployed.yml"
 start_writer web1
 turn_on tls
