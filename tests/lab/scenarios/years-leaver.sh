@@ -48,7 +48,7 @@ cat >>staging.yml <<'YAML'
 YAML
 hosts+=(far1 far2)
 succeeds consulgen build staging.yml
-(cd output/staging && start_hosts && copy_programs)
+(INVENTORY=$PWD/staging.yml && cd output/staging && start_hosts && copy_programs)
 succeeds consulgen secrets staging.yml --new-cluster
 start_cluster
 cp -r secrets/staging "$old"
