@@ -10,6 +10,11 @@ public sealed class LiveReadmeTests
         (cd output/* && copy_programs)
         """;
 
+    private const string StartExternalMachine = """
+        add_host nas1 10.2.9.1
+        on nas1 systemd-run --quiet python3 -m http.server 2049
+        """;
+
     [ConditionalTheory(Needs.Lab, "supervisord")]
     [ConsulSince("1.8.4", "ha-lb")]
     [ConsulSince("1.8.4", "multi-dc")]
@@ -28,6 +33,7 @@ public sealed class LiveReadmeTests
             inventory,
             $"""
             {Prepare}
+            {(name == "multi-dc" ? StartExternalMachine : "")}
             {Regex.Match(readme, "`(consulgen apply [^`]+)` then deploys").Groups[1].Value} --yes --new-cluster
             add_host prometheus 10.255.0.1
             on prometheus 'groupadd --system prometheus'
