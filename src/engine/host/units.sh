@@ -50,15 +50,24 @@ print_firewall_test() {
     local name=${conf[firewall_name]-}
     case ${conf[firewall]-} in
         nftables) echo "nft list chain inet $name input | grep -q -e dport -e iif" ;;
-        ufw) echo "iptables -w -C INPUT -j ufw-before-input && ufw status | grep -q ALLOW" ;;
+        ufw)
+            echo -n 'iptables -w -C INPUT -j ufw-before-input'
+            if opens_no_port; then echo; else echo ' && ufw status | grep -q ALLOW'; fi
+            ;;
         firewalld)
             # firewalld uses nftables or iptables, and also works on a host without the command nft.
             if command -v nft >/dev/null; then
                 echo -n "{ nft list table inet firewalld || iptables -w -S; } | grep -qE '(jump|-j) .*_allow' && "
             fi
-            echo "${conf[firewall_script]@Q} list | grep -q rule"
+            echo -n "${conf[firewall_script]@Q} list"
+            if opens_no_port; then echo; else echo ' | grep -q rule'; fi
             ;;
     esac
+}
+
+# Whether the installed file for ufw or firewalld has no rule, as on a load balancer with only a site.
+opens_no_port() {
+    [[ -f ${conf[firewall_rules]-} ]] && ! grep -qE '<rule|^allow ' "${conf[firewall_rules]}"
 }
 
 is_firewall_loaded() {

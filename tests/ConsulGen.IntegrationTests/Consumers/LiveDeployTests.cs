@@ -188,6 +188,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void each_firewall_survives_other_tools_or_is_reported(string version) =>
         Run("firewalls", version, inventoryName: "firewalls");
 
+    [ConditionalTheory(Needs.Lab, "ufw", "firewalld")]
+    [ConsulSince("1.21.4")]
+    public void a_load_balancer_with_only_a_site_works_with_each_firewall(string version) =>
+        Run("site-firewalls", version, inventoryName: "site-firewalls");
+
     [ConditionalTheory(Needs.Lab, "jq")]
     [ConsulSince("1.7.3")]
     public void own_acl_objects_are_created_repaired_and_deleted(string version) =>
