@@ -10,11 +10,6 @@ public sealed class LiveReadmeTests
         (cd output/* && copy_programs)
         """;
 
-    private const string StartExternalMachine = """
-        add_host nas1 10.2.9.1
-        on nas1 systemd-run --quiet python3 -m http.server 2049
-        """;
-
     [ConditionalTheory(Needs.Lab, "supervisord")]
     [ConsulSince("1.8.4", "ha-lb")]
     [ConsulSince("1.8.4", "multi-dc")]
@@ -25,6 +20,7 @@ public sealed class LiveReadmeTests
     public void ansible_starts_a_cluster(string version, string name)
     {
         var inventory = Lab.Example(name, version);
+        var topology = Inputs.Compile(inventory).Topology;
         var readme = Inputs.Build(inventory).Text("README.md");
         var prometheus = Inputs.Build(inventory).Files.FirstOrDefault(file => file.Path == "prometheus/README.md");
 
@@ -33,7 +29,7 @@ public sealed class LiveReadmeTests
             inventory,
             $"""
             {Prepare}
-            {(name == "multi-dc" ? StartExternalMachine : "")}
+            {string.Join('\n', topology.ExternalServices.Select(StartOnOwnMachine))}
             {Regex.Match(readme, "`(consulgen apply [^`]+)` then deploys").Groups[1].Value} --yes --new-cluster
             add_host prometheus 10.255.0.1
             on prometheus 'groupadd --system prometheus'
@@ -43,8 +39,14 @@ public sealed class LiveReadmeTests
             """
         );
 
-        var agents = Inputs.Compile(inventory).Topology.Agents.Length;
-        CheckMembers(readme, agents, output[output.LastIndexOf("== verify", StringComparison.Ordinal)..]);
+        var verified = output[output.LastIndexOf("== verify", StringComparison.Ordinal)..];
+        CheckMembers(readme, topology.Agents.Length, verified);
+
+        static string StartOnOwnMachine(Core.Topologies.ExternalService external) =>
+            $"""
+            add_host {external.Machine} {external.Address}
+            on {external.Machine} systemd-run --quiet python3 -m http.server {external.Service.Definition.Text("port")}
+            """;
     }
 
     [ConditionalTheory(Needs.Lab, "rsync", "git", "dig", "script")]

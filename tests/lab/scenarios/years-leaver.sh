@@ -48,7 +48,8 @@ cat >>staging.yml <<'YAML'
 YAML
 hosts+=(far1 far2)
 succeeds consulgen build staging.yml
-(INVENTORY=$PWD/staging.yml && cd output/staging && start_hosts && copy_programs)
+INVENTORY=$PWD/staging.yml # The lab finds the new hosts in this file.
+(cd output/staging && start_hosts && copy_programs)
 succeeds consulgen secrets staging.yml --new-cluster
 start_cluster
 cp -r secrets/staging "$old"
