@@ -93,7 +93,7 @@ create_tool() {
     mkdir -p "$tool"/{src,schemas}
     cp -r "$source_root"/{action.yml,packaging,global.json,Directory.Build.props} "$tool"
     touch "$tool"/{src,schemas}/file "$work/builds"
-    (cd "$tool" && git init -q && commit && git tag v0.3.0)
+    (cd "$tool" && git init -q && commit && git tag v0.4.0)
     write_program "$work/ready/consulgen" \
         "[[ -z \${CONSULGEN_TOKEN-} ]] && PATH='$PATH' exec $consulgen_command \"\$@\""
     write_program "$work/bin/dotnet" "
