@@ -1,4 +1,3 @@
-using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -10,30 +9,23 @@ namespace ConsulGen.Compiler;
 /// </summary>
 public closed record Compilation
 {
-    private readonly Lazy<Dictionary<SourceText, HashSet<int>>> _anchoredLines;
-
-    private protected Compilation(InventoryFiles input, CompileOptions options, ImmutableArray<SourceText> bases)
+    private protected Compilation(ParsedFiles parsed)
     {
-        Input = input;
-        Options = options;
-        LintSettings = new LintSettings(options.Profile);
-        Sources = [.. input.Sources];
-        Bases = bases;
-        YamlFiles = [.. bases, .. Sources.Where(source => !bases.Any(source.IsSameFile))];
-        Files = YamlFiles;
-        _anchoredLines = new(() => YamlFiles.ToDictionary(file => file, YamlReader.FindAnchoredLines));
+        Parsed = parsed;
+        LintSettings = new LintSettings(parsed.Options.Profile);
+        Files = parsed.YamlFiles;
     }
 
-    public CompileOptions Options { get; }
+    public CompileOptions Options => Parsed.Options;
 
     /// <summary>The inventory's <c>lint</c> block, which knows the rule of each finding.</summary>
     public LintSettings LintSettings { get; internal init; }
 
-    /// <summary>The inventory's file, or the files of its directory.</summary>
-    public ImmutableArray<SourceText> Sources { get; }
+    /// <inheritdoc cref="ParsedFiles.Sources"/>
+    public ImmutableArray<SourceText> Sources => Parsed.Sources;
 
-    /// <summary>The files that the inventory extends.</summary>
-    public ImmutableArray<SourceText> Bases { get; }
+    /// <inheritdoc cref="ParsedFiles.Bases"/>
+    public ImmutableArray<SourceText> Bases => Parsed.Bases;
 
     /// <summary>The bases, the other sources, and the files that they name. Lists of hosts are masked.</summary>
     public ImmutableArray<SourceText> Files { get; internal init; }
@@ -49,23 +41,22 @@ public closed record Compilation
 
     public bool HasErrors => Findings.Any(f => f.Severity == Severity.Error);
 
-    /// <summary>The bases, and then the other sources.</summary>
-    public ImmutableArray<SourceText> YamlFiles { get; }
+    /// <inheritdoc cref="ParsedFiles.YamlFiles"/>
+    public ImmutableArray<SourceText> YamlFiles => Parsed.YamlFiles;
 
     internal SecretFinder? Secrets { get; init; }
 
-    private protected InventoryFiles Input { get; }
+    internal ParsedFiles Parsed { get; }
 
-    /// <summary>Whether a position is on a line of a YAML anchor's value. The inventory must be valid YAML.</summary>
-    public bool IsInAnchor(SourceSpan span) =>
-        span.Source is { } file && _anchoredLines.Value.GetValueOrDefault(file)?.Contains(span.Line) is true;
+    /// <inheritdoc cref="ParsedFiles.IsInAnchor"/>
+    public bool IsInAnchor(SourceSpan span) => Parsed.IsInAnchor(span);
 
     /// <summary>Compiles the inventory again, with the default options, after changes to some of its files.</summary>
     /// <param name="edit">Gets each of <see cref="Files"/>, and returns it if it stays the same.</param>
     public Compilation Edit(Func<SourceText, SourceText> edit)
     {
         var changed = Files.Select(edit).Except(Files).ToList();
-        return InventoryCompiler.Compile(Input.Replace(changed));
+        return InventoryCompiler.Compile(Parsed.Input.Replace(changed));
     }
 
     /// <summary>Adds findings for the agents that other clusters' inventories define too.</summary>
@@ -73,16 +64,17 @@ public closed record Compilation
     public virtual Compilation CompareWith(IEnumerable<Compilation> inventories) => this;
 
     /// <summary>
-    /// This inventory as the old side of a change. Errors that an earlier ConsulGen didn't have count as suppressed,
-    /// because the cluster can run such an inventory.
+    /// Adds the findings that <see cref="CompileOptions.DefersFileChecks"/> has left out. It renders only what no
+    /// bundle of this inventory has rendered.
     /// </summary>
-    public Compilation AsOldVersion()
-    {
-        var tolerated = Findings.RemoveAll(f => f.Severity != Severity.Error || !LintSettings.Rules[f.Rule].IsNewError);
-        return tolerated.IsEmpty
-            ? this
-            : this with { Findings = Findings.RemoveRange(tolerated), Suppressed = Suppressed.AddRange(tolerated) };
-    }
+    public virtual Compilation FinishChecks() => this;
+
+    /// <summary>
+    /// This inventory as the old side of a change. A cluster can run an inventory with errors that its ConsulGen didn't
+    /// have, so an error counts as suppressed if the files can be rendered despite it.
+    /// </summary>
+    /// <param name="next">The new side. The rules of its findings run too, so that the plan can tell new ones.</param>
+    public virtual Compilation AsOldVersion(Compilation? next = null) => this;
 
     /// <summary>Replaces secrets in a text that contains values of the inventory.</summary>
     public string WithoutSecrets(string text) => Secrets?.Hide(text) ?? text;
@@ -91,15 +83,15 @@ public closed record Compilation
 /// <summary>An input that isn't valid YAML, HCL or JSON, or that is too large. It has only findings.</summary>
 public sealed record UnreadableInput : Compilation
 {
-    internal UnreadableInput(InventoryFiles input, CompileOptions options, ImmutableArray<SourceText> bases)
-        : base(input, options, bases) { }
+    internal UnreadableInput(ParsedFiles parsed)
+        : base(parsed) { }
 }
 
 /// <summary>An input whose hosts are known, although it can have errors.</summary>
 public closed record ResolvedInput : Compilation
 {
-    private protected ResolvedInput(Compilation files)
-        : base(files) { }
+    private protected ResolvedInput(ParsedFiles parsed)
+        : base(parsed) { }
 
     /// <summary>The resolved hosts and datacenters.</summary>
     public required Topology Topology { get; init; }
@@ -108,6 +100,6 @@ public closed record ResolvedInput : Compilation
 /// <summary>Agents' own files. They can have secrets outside <see cref="Compilation.SecretSpans"/> too.</summary>
 public sealed record CompiledAgentFiles : ResolvedInput
 {
-    internal CompiledAgentFiles(Compilation files)
-        : base(files) { }
+    internal CompiledAgentFiles(ParsedFiles parsed)
+        : base(parsed) { }
 }

@@ -1,5 +1,4 @@
 using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Compiler;
 
@@ -21,6 +20,9 @@ public sealed record CompileOptions
     /// <summary>Checks the inventory's files for what must stay out of Git. Null checks only the bundle.</summary>
     public ISecretOrigins? SecretOrigins { get; init; }
 
-    /// <summary>Other inventories, whose agents must not have the addresses and ports of this one's.</summary>
-    public IReadOnlyList<Topology> OtherClusters { get; init; } = [];
+    /// <summary>
+    /// Leaves the checks of rendered files to a caller that renders the bundle anyway. It must then call
+    /// <see cref="Compilation.FinishChecks"/> before it reports anything, or changes a file.
+    /// </summary>
+    public bool DefersFileChecks { get; init; }
 }

@@ -11,17 +11,20 @@ namespace ConsulGen.Import;
 /// </summary>
 public sealed class ImportResult
 {
+    /// <summary>Only <c>import</c> needs the inventory, and shortening it takes long.</summary>
+    private readonly Lazy<MapValue> _root;
+
     private ImportResult(
         IReadOnlyCollection<SourceText> files,
         ImmutableArray<ImportedHost> agents,
-        MapValue root,
+        Func<MapValue> createRoot,
         ImmutableArray<ImportNote> notes,
         ImportCount count
     )
     {
         Files = files;
         Agents = agents;
-        Root = root;
+        _root = new(createRoot);
         Notes = notes;
         Count = count;
     }
@@ -35,7 +38,7 @@ public sealed class ImportResult
     public string Inventory => Root.IsEmpty ? "" : YamlWriter.Write(Root, Comment, forEditing: true);
 
     /// <summary>The content of <see cref="Inventory"/>.</summary>
-    public MapValue Root { get; }
+    public MapValue Root => _root.Value;
 
     /// <summary>The first lines of <see cref="Inventory"/>, with the to-dos.</summary>
     public string Comment => ImportNote.Comment(Notes);
@@ -105,7 +108,7 @@ public sealed class ImportResult
             findings
         );
         if (hosts.IsEmpty)
-            return new ImportResult(files, hosts, MapValue.Empty, ImportNote.FromFindings(findings), count)
+            return new ImportResult(files, hosts, () => MapValue.Empty, ImportNote.FromFindings(findings), count)
             {
                 Findings = findings.Findings,
             };
@@ -115,16 +118,17 @@ public sealed class ImportResult
         var known = hosts;
         hosts = Assumptions.AddReleases(hosts, findings);
         var notes = ImportNote.FromFindings(findings);
-        var federation = Assumptions.InferFederation(hosts);
-        var root = InventoryWriter.Create(hosts, federation, reader.Secrets.Sources);
-        return new ImportResult(files, known, root, notes, count)
+        var sources = reader.Secrets.Sources;
+        return new ImportResult(files, known, CreateRoot, notes, count)
         {
             Secrets = reader.Secrets.Texts,
             Unresolved = reader.Unresolved.Findings,
             Values = reader.Secrets.Values,
-            Sources = reader.Secrets.Sources,
+            Sources = sources,
             Findings = findings.Findings,
         };
+
+        MapValue CreateRoot() => InventoryWriter.Create(hosts, Assumptions.InferFederation(hosts), sources);
     }
 
     /// <summary>

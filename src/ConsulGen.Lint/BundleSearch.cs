@@ -3,13 +3,14 @@ using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
 /// <summary>Finds out which of an inventory's secrets reach its bundle, in one pass over each file.</summary>
-internal sealed class BundleSearch
+internal sealed class BundleSearch : IFileCheck
 {
+    private readonly List<WrittenSecret> _wanted;
+    private readonly HashSet<string> _known;
     private readonly HashSet<string> _values;
     private readonly int[] _lengths;
     private readonly SearchValues<string> _valueSearch;
@@ -18,8 +19,14 @@ internal sealed class BundleSearch
     private readonly HashSet<string> _names;
     private readonly SearchValues<string> _nameSearch;
 
-    private BundleSearch(List<WrittenSecret> wanted)
+    /// <summary>For each value or name that a file has, the first such path in ordinal order.</summary>
+    private readonly ConcurrentDictionary<(bool IsPlaceholder, string Text), string> _paths = [];
+
+    /// <param name="known">The texts of secrets that other findings are about.</param>
+    public BundleSearch(List<WrittenSecret> wanted, HashSet<string> known)
     {
+        _wanted = wanted;
+        _known = known;
         _values = [.. wanted.Where(secret => !secret.IsPlaceholder).Select(secret => secret.PlainPart)];
         _lengths = [.. _values.Select(value => value.Length).Distinct()];
         _valueSearch = SearchValues.Create([.. _values], StringComparison.Ordinal);
@@ -27,41 +34,36 @@ internal sealed class BundleSearch
         _nameSearch = SearchValues.Create([.. _names], StringComparison.Ordinal);
     }
 
-    /// <summary>Renders the bundle, unless nothing is wanted.</summary>
-    /// <param name="known">The texts of secrets that other findings are about.</param>
-    /// <returns>Each secret that a file has, with the first such path in ordinal order.</returns>
-    public static List<(WrittenSecret Secret, string Path)> Find(
-        Topology topology,
-        List<WrittenSecret> wanted,
-        HashSet<string> known
-    )
-    {
-        if (wanted.Count == 0)
-            return [];
-        var search = new BundleSearch(wanted);
-        var paths = new ConcurrentDictionary<(bool IsPlaceholder, string Text), string>();
-        var bundle = BundleBuilder.Build(topology);
-        ParallelWork.For(bundle.Parts, index =>
-        {
-            foreach (var file in bundle.Part(index))
-            {
-                var text = file.Text;
-                foreach (var value in search.FindValues(text))
-                    Add((false, value), file.Path);
-                foreach (var match in search.FindSettings(text).Where(match => !known.Contains(match.Text)))
-                    Add((true, match.Name), file.Path);
-            }
-        });
-        return
-        [
-            .. from secret in wanted
-            let key = (secret.IsPlaceholder, secret.IsPlaceholder ? secret.Match.Name : secret.PlainPart)
-            where paths.ContainsKey(key)
-            select (secret, paths[key]),
-        ];
+    public void Check(HostPart part) => part.Files.ForEach(Search);
 
-        void Add((bool, string) key, string path) =>
-            paths.AddOrUpdate(key, path, (_, other) => string.CompareOrdinal(path, other) < 0 ? path : other);
+    public void Check(Lazy<List<BundleFile>> clusterFiles) => clusterFiles.Value.ForEach(Search);
+
+    public void Report(FindingBag findings)
+    {
+        foreach (var secret in _wanted)
+        {
+            var text = secret.IsPlaceholder ? secret.Match.Name : secret.PlainPart;
+            if (_paths.TryGetValue((secret.IsPlaceholder, text), out var path))
+                findings.Add(
+                    SecretInBundle.Rule,
+                    secret.Span,
+                    $"This value puts a secret in plain text into `{path}`, which you commit to Git.",
+                    "Put the secret into a file on the host with your own tools, and name only that file. "
+                        + SecretInBundle.FalseAlarm
+                );
+        }
+    }
+
+    private void Search(BundleFile file)
+    {
+        var (path, text) = (file.Path, file.Text);
+        foreach (var value in FindValues(text))
+            Add((false, value));
+        foreach (var match in FindSettings(text).Where(match => !_known.Contains(match.Text)))
+            Add((true, match.Name));
+
+        void Add((bool, string) key) =>
+            _paths.AddOrUpdate(key, path, (_, other) => string.CompareOrdinal(path, other) < 0 ? path : other);
     }
 
     private List<string> FindValues(ReadOnlySpan<char> text)

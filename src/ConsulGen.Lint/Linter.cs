@@ -11,25 +11,30 @@ public static class Linter
     /// </summary>
     private const int MaxPerSpan = 3;
 
-    private const string UnusedSuppression = "unused-suppression";
+    public const string UnusedSuppression = "unused-suppression";
 
     /// <summary>The rules after whose findings there is no value to check.</summary>
     private static readonly ImmutableArray<string> UnusableValueRules =
         ["wrong-type", "undefined-placeholder", "invalid-placeholder"];
 
     /// <summary>
-    /// Runs all rules in parallel, and adds their findings in a fixed order. <see cref="Finish"/> sets the severities.
+    /// Runs the rules in parallel, and adds their findings in a fixed order. <see cref="Finish"/> sets the severities.
     /// </summary>
-    public static void Run(Topology topology, FindingBag findings)
+    /// <param name="names">The rules to run. Null for all.</param>
+    public static void Run(Topology topology, FindingBag findings, IReadOnlySet<string>? names = null)
     {
         topology = topology.AsRegistered();
-        var rules = RuleCatalog.Rules;
+        var rules = RuleCatalog.Rules.RemoveAll(rule => names?.Contains(rule.Name) is false);
         var found = rules.Select(_ => findings.CreateSibling()).ToArray();
         var indexes = Enumerable.Range(0, rules.Length);
         var keyRuleIndexes = indexes.Where(i => rules[i] is AgentKeyRule).ToList();
         var declaredRuleIndexes = indexes.Where(i => rules[i] is DeclaredKeyRule).ToList();
         // The rules for single keys share two walks over the keys. These take longest, so they start first.
-        List<Action> work = [CheckKeys, CheckDeclaredKeys];
+        List<Action> work = [];
+        if (keyRuleIndexes.Count > 0)
+            work.Add(CheckKeys);
+        if (declaredRuleIndexes.Count > 0)
+            work.Add(CheckDeclaredKeys);
         foreach (var i in indexes.Except(keyRuleIndexes).Except(declaredRuleIndexes))
             work.Add(() => rules[i].Check(topology, ReportOf(i)));
         ParallelWork.For(work.Count, i => work[i](), portion: 1);
@@ -75,11 +80,13 @@ public static class Linter
     }
 
     /// <summary>The visible findings with their severities, sorted, without duplicates.</summary>
+    /// <param name="isComplete">Whether all rules have run. Only then does it report unused suppressions.</param>
     /// <param name="select">Drops or combines some of them. The limit for a report counts only what it returns.</param>
     public static ImmutableArray<Finding> Finish(
         FindingBag findings,
         LintSettings settings,
         Suppressions suppressions,
+        bool isComplete,
         Func<ImmutableArray<Finding>, ImmutableArray<Finding>>? select = null
     )
     {
@@ -90,7 +97,8 @@ public static class Linter
             .Where(f => UnusableValueRules.Contains(f.Rule) || !unusable.Contains(ValueOf(f)))
             .Select(f => f with { Severity = settings.SeverityOf(settings.Rules[f.Rule]) ?? f.Severity })
             .ToList();
-        shown.AddRange(FindUnusedSuppressions(settings, suppressions));
+        if (isComplete)
+            shown.AddRange(FindUnusedSuppressions(settings, suppressions));
         var combined = shown.GroupBy(finding => finding.Identity).SelectMany(Merge);
         var limited = combined.GroupBy(f => (f.Rule, f.Span)).SelectMany(LimitPerPosition);
         ImmutableArray<Finding> sorted =
@@ -100,8 +108,8 @@ public static class Linter
                 .ThenBy(f => f, Comparer<Finding>.Create(Compare)),
         ];
         sorted = select?.Invoke(sorted) ?? sorted;
-        var isComplete = sorted.Length <= Limits.Findings && findings.FirstOmitted is null;
-        return isComplete ? sorted : Limit(sorted, findings.FirstOmitted);
+        var fits = sorted.Length <= Limits.Findings && findings.FirstOmitted is null;
+        return fits ? sorted : Limit(sorted, findings.FirstOmitted);
 
         bool IsShown(Finding finding) =>
             !suppressions.Hides(finding)

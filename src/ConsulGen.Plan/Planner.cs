@@ -14,7 +14,7 @@ public static class Planner
     /// <param name="old">Null for a first start.</param>
     /// <returns>Null if one of the inventories isn't valid YAML.</returns>
     public static ChangePlan? CreatePlan(Compilation? old, Compilation next, PlanSettings? settings = null) =>
-        (old?.AsOldVersion(), next) switch
+        (old?.AsOldVersion(next), next) switch
         {
             (null, CompiledInventory first) => Plan(null, first, settings ?? new()),
             (CompiledInventory before, CompiledInventory after) => Plan(before, after, settings ?? new()),

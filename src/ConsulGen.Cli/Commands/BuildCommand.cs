@@ -37,7 +37,12 @@ internal static class BuildCommand
         context.Progress.Begin("Checking the inventory");
         _ = Task.Run(BundleBuilder.LoadTemplates);
         var paths = options.Inventories.DefaultIfEmpty(DiskSpelling.Correct(CommandOptions.DefaultInventory));
-        var inventories = new InventoryLoader(paths, options.Profile, context) { Output = options.Output }.LoadAll();
+        var loader = new InventoryLoader(paths, options.Profile, context)
+        {
+            Output = options.Output,
+            DefersFileChecks = true,
+        };
+        var inventories = loader.LoadAll();
         InventoryLoader.RequireDistinctNames(inventories);
         var exitCode = ExitCode.Ok;
         foreach (var (path, compilation) in inventories)
@@ -45,32 +50,48 @@ internal static class BuildCommand
         return exitCode;
     }
 
+    /// <summary>Renders the bundle first, because some checks read its files.</summary>
     private static int Build(string path, Compilation compilation, BuildOptions options, CliContext context)
+    {
+        var passes = compilation.Findings.All(finding => finding.Severity < options.FailOn);
+        if (compilation is not CompiledInventory inventory || !passes)
+            return Math.Max(Report(compilation, options, context), ExitCode.GateFails);
+        // With --fail-on above error, the inventory can still have errors.
+        if (BundleLocation.Build(inventory, path, options.Output) is not { } bundle)
+            return Report(inventory, options, context);
+
+        var secrets = new SecretsArguments(inventory.Topology, path);
+        if (!options.Force)
+            secrets.RequireOwnBundle(options.Output, context);
+        if (options.Check)
+        {
+            var check = new GeneratedFilesCheck(secrets, options.Output, options.AllowDowngrade, context);
+            var outdated = check.FindOutdated(bundle);
+            var code = Report(inventory, options, context);
+            return code == ExitCode.Ok ? ReportComparison(outdated, bundle, options, context) : code;
+        }
+
+        using var staged = Stage(bundle, options, context);
+        var result = Report(inventory, options, context);
+        return result == ExitCode.Ok ? ReportChanges(staged.Commit(), bundle, options, context) : result;
+    }
+
+    /// <summary>Finishes the checks, and prints the findings.</summary>
+    /// <returns><see cref="ExitCode.Ok"/> only if the bundle may be used.</returns>
+    private static int Report(Compilation compilation, BuildOptions options, CliContext context)
     {
         var format = new TextFormat(context.UseColor(options.Color))
         {
             HidesInfos = context.IsQuiet && options.FailOn > Severity.Info,
         };
-        var reported = FindingReport.RemoveReleaseAge(compilation, options.FailOn);
+        var reported = FindingReport.RemoveReleaseAge(compilation.FinishChecks(), options.FailOn);
         var code = FindingReport.Write([reported], format, options, context);
-        if (code != ExitCode.Ok)
-            return code;
-        // With --fail-on above error, the inventory can still have errors.
-        if (compilation is not CompiledInventory inventory)
-            return ExitCode.Usage;
-        if (BundleLocation.Build(inventory, path, options.Output) is not { } bundle)
-            return ExitCode.GateFails;
-
-        var secrets = new SecretsArguments(inventory.Topology, path);
-        if (!options.Force)
-            secrets.RequireOwnBundle(options.Output, context);
-        return options.Check ? Check(secrets, bundle, options, context) : Write(bundle, options, context);
+        return code == ExitCode.Ok && reported.HasErrors ? ExitCode.GateFails : code;
     }
 
-    private static int Check(SecretsArguments secrets, Bundle bundle, BuildOptions options, CliContext context)
+    private static int ReportComparison(GateProblem? outdated, Bundle bundle, BuildOptions options, CliContext context)
     {
-        var check = new GeneratedFilesCheck(secrets, options.Output, options.AllowDowngrade, context);
-        if (check.FindOutdated(bundle) is not { } outdated)
+        if (outdated is null)
         {
             context.Note($"{Target(options, bundle)} is up to date.");
             return ExitCode.Ok;
@@ -85,13 +106,17 @@ internal static class BuildCommand
         return ExitCode.GateFails;
     }
 
-    private static int Write(Bundle bundle, BuildOptions options, CliContext context)
+    private static StagedBundle Stage(Bundle bundle, BuildOptions options, CliContext context)
     {
         LinkPolicy.Check(options.Output);
         context.Progress.Begin("Building file");
         var writer = new BundleWriter(options.Output, context.Git, _ => context.Progress.Count());
         VersionPin.Check(Target(options, bundle), options.AllowDowngrade);
-        var changes = writer.Write(bundle, options.Force);
+        return writer.Stage(bundle, options.Force);
+    }
+
+    private static int ReportChanges(BundleChanges changes, Bundle bundle, BuildOptions options, CliContext context)
+    {
         var foreign = changes.ListForeignFiles();
         foreach (var path in foreign)
             context.Out.WriteLine(

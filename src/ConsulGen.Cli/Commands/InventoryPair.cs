@@ -13,8 +13,9 @@ internal sealed record InventoryPair(Compilation Old, Compilation New)
         // An inventory without a name is named after its file. Give both inventories the same default name, so that two
         // file names don't look like a renamed cluster.
         var name = next == "-" ? before.DefaultName : after.DefaultName;
-        var compiling = Task.Run(() => InventoryCompiler.Compile(before with { DefaultName = name }));
+        var options = new CompileOptions { Lint = false };
+        var compiling = Task.Run(() => InventoryCompiler.Compile(before with { DefaultName = name }, options));
         var compiled = InventoryCompiler.Compile(after with { DefaultName = name });
-        return new InventoryPair(compiling.GetAwaiter().GetResult(), compiled);
+        return new InventoryPair(compiling.GetAwaiter().GetResult().AsOldVersion(compiled), compiled);
     }
 }

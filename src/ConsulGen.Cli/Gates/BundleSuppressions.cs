@@ -5,13 +5,16 @@ namespace ConsulGen.Cli;
 /// <summary>The files of a bundle can't say what their inventory ignores, so <c>lint</c> asks the inventory.</summary>
 internal static class BundleSuppressions
 {
+    /// <summary>An inventory without these keys and comments silences no rule.</summary>
+    private static readonly string[] SilencingWords = ["lint", "extends", Suppressions.Mark];
+
     /// <summary>Removes the findings of the rules that the inventory has silenced. Other files keep all.</summary>
     /// <param name="path">A bundle, or something in it.</param>
     public static Compilation Apply(Compilation files, string path, Profile profile, CliContext context)
     {
         if (!files.Findings.Any(finding => finding.Severity > Severity.Info) || FindInventory(path) is not { } source)
             return files;
-        var inventory = Compile(source, profile, context);
+        var inventory = Compile(source, profile, context)?.Lint(files.Findings.Select(finding => finding.Rule));
         var reported = inventory?.Findings.Where(f => f.Severity > Severity.Info).Select(f => f.Rule) ?? [];
         var silenced = inventory?.Suppressed.Select(f => f.Rule).Except(reported) ?? [];
         var rules = silenced.Intersect(files.Findings.Select(finding => finding.Rule)).ToList();
@@ -39,12 +42,15 @@ internal static class BundleSuppressions
         return null;
     }
 
-    /// <returns>Null if it can't be read, so that nothing is hidden.</returns>
-    private static Compilation? Compile(string path, Profile profile, CliContext context)
+    /// <returns>Null if it can't be read, or suppresses nothing, so that nothing is hidden.</returns>
+    private static CompiledInventory? Compile(string path, Profile profile, CliContext context)
     {
         try
         {
-            return new InventoryLoader([path], profile, context).LoadAll() is [var only] ? only.Inventory : null;
+            var input = InventoryInput.Read(path, context);
+            if (!input.Sources.Any(source => SilencingWords.Any(source.Text.Contains)))
+                return null;
+            return InventoryCompiler.Compile(input, new() { Profile = profile, Lint = false }) as CompiledInventory;
         }
         catch (InputException)
         {

@@ -52,7 +52,7 @@ internal sealed class Gate
     {
         var changes = _git is null
             ? ReadWorkTree(patterns)
-            : InventoryChange.FromGit(_git, patterns, _settings.Output, _context);
+            : InventoryChange.FromGit(_git, patterns, _settings.Output, _context, defersFileChecks: true);
         var current = changes.Where(c => c.New is not null).Select(c => new LoadedInventory(c.InventoryPath, c.New!));
         if (_settings.ComparesBundles)
             InventoryLoader.RequireDistinctNames(current.DistinctBy(loaded => LinkPolicy.NameOf(loaded.Path)));
@@ -69,14 +69,13 @@ internal sealed class Gate
     /// <summary>Compares one inventory with its generated files and, with <c>--base</c>, its old version.</summary>
     public InventoryResult Check(InventoryChange change)
     {
-        change = change with { New = ApplyBaseline(change.New) };
         var path = change.InventoryPath;
         if (change.New is UnreadableInput)
-            return new InventoryResult(path, change.New);
+            return new InventoryResult(path, Finish(change.New));
         if (change.Old is UnreadableInput or CompiledInventory { HasErrors: true, Topology.Datacenters.IsEmpty: true })
-            return new InventoryResult(path, change.New) { Problem = DescribeUnreadableBase(change.Old) };
+            return new InventoryResult(path, Finish(change.New)) { Problem = DescribeUnreadableBase(change.Old) };
 
-        // The new bundle is rendered once, and compared with both the work tree and the old commit.
+        // The new bundle is rendered once: for its checks, the work tree and the old commit.
         var committed = _review.FindBundle(change);
         var changedPaths = new ConcurrentQueue<string>();
         var problem = FindOutdated(change, file =>
@@ -84,6 +83,9 @@ internal sealed class Gate
             if (committed?.Contains(file) is false)
                 changedPaths.Enqueue(file.Path);
         });
+        change = change with { New = Finish(change.New) };
+        if (change.New is { HasErrors: true })
+            problem = null;
         var plan = _git is null && change.Old is null
             ? null
             : _review.CreatePlan(change, committed, _settings.ComparesBundles ? changedPaths : null);
@@ -110,15 +112,22 @@ internal sealed class Gate
     private List<InventoryChange> ReadWorkTree(List<string> patterns)
     {
         var paths = patterns.SelectMany(pattern => PathPattern.Expand(pattern)).ToList();
-        var loader = new InventoryLoader(paths, _settings.Profile, _context) { Output = _settings.Output };
+        var loader = new InventoryLoader(paths, _settings.Profile, _context)
+        {
+            Output = _settings.Output,
+            DefersFileChecks = true,
+        };
         var inventories = loader.LoadAll();
         var all = inventories.ConvertAll(loaded => loaded.Inventory);
         return inventories.ConvertAll(file => new InventoryChange(file.Path, null, file.Inventory.CompareWith(all)));
     }
 
-    /// <summary>Errors stay, because an inventory with an error can't be built or deployed.</summary>
-    private Compilation? ApplyBaseline(Compilation? inventory)
+    /// <summary>
+    /// Finishes the checks, and applies the baseline. Errors stay, because such an inventory can't be built.
+    /// </summary>
+    private Compilation? Finish(Compilation? inventory)
     {
+        inventory = inventory?.FinishChecks();
         if (inventory is null || _baseline is null)
             return inventory;
         var shown = _baseline.Apply([inventory]).Compilations[0].Findings.ToHashSet();

@@ -41,7 +41,10 @@ internal sealed class GitRevision(GitSession git, string revision, Profile profi
 
     /// <returns>Null if the commit has no such file or directory.</returns>
     public Compilation? Compile(string path) =>
-        _compiled.GetOrAdd(Path.GetFullPath(path), _ => Compile(path, new() { Profile = profile })?.AsOldVersion());
+        _compiled.GetOrAdd(
+            Path.GetFullPath(path),
+            _ => Compile(path, new() { Profile = profile, Lint = false })?.AsOldVersion()
+        );
 
     /// <summary>Takes this as the result of <see cref="Compile(string)"/>, because it read the same texts.</summary>
     public void Reuse(string path, Compilation compilation) => _compiled.TryAdd(Path.GetFullPath(path), compilation);

@@ -29,12 +29,14 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
     /// <summary>Pairs the inventories on disk with those of a revision, also if their files were renamed.</summary>
     /// <param name="patterns">Paths, which can have <c>*</c> and <c>?</c>.</param>
     /// <param name="output">The directory of the bundles.</param>
+    /// <param name="defersFileChecks">See <see cref="CompileOptions.DefersFileChecks"/>.</param>
     /// <exception cref="InputException">Git can't answer, or an inventory can't be read.</exception>
     public static List<InventoryChange> FromGit(
         GitRevision git,
         List<string> patterns,
         string output,
-        CliContext context
+        CliContext context,
+        bool defersFileChecks = false
     )
     {
         if (patterns.Exists(pattern => pattern is "" or "-"))
@@ -44,7 +46,11 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
             .Select(Path.TrimEndingDirectorySeparator)
             .SelectMany(git.Expand)
             .ToList();
-        var loader = new InventoryLoader(paths, git.Profile, context) { Output = output };
+        var loader = new InventoryLoader(paths, git.Profile, context)
+        {
+            Output = output,
+            DefersFileChecks = defersFileChecks,
+        };
         var changes = paths
             .Distinct()
             .SelectMany(path => Read(path, loader, git))

@@ -24,6 +24,9 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
     /// <summary>The directory of the bundles. Null for a command that neither writes nor checks them.</summary>
     public string? Output { get; init; }
 
+    /// <inheritdoc cref="CompileOptions.DefersFileChecks"/>
+    public bool DefersFileChecks { get; init; }
+
     /// <summary>Refuses inventories that would overwrite each other's bundle.</summary>
     /// <exception cref="InputException">Two of them have the same name.</exception>
     public static void RequireDistinctNames(IEnumerable<LoadedInventory> inventories)
@@ -68,6 +71,7 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
     {
         var origins = Output is null ? null : new SecretOrigins(context.Git, Output);
         var options = new CompileOptions { Profile = profile, SecretOrigins = origins };
+        options = options with { DefersFileChecks = DefersFileChecks };
         return new(path, _compiled.GetOrAdd(path, _ => InventoryCompiler.Compile(input, options)));
     }
 

@@ -1,27 +1,32 @@
+using ConsulGen.Core.Inventories;
+
 namespace ConsulGen.Core.Bundles;
 
-/// <summary>All emitters. A new one is a class in its own directory and a line here.</summary>
+/// <summary>All emitters, in the order of the README. A new one is a class and a line here.</summary>
 internal static class EmitterCatalog
 {
+    /// <summary>The emitter of the agent's main file.</summary>
+    public static readonly IAgentEmitter Configuration = new AgentConfigEmitter();
+
     public static readonly ImmutableArray<IAgentEmitter> Agents =
     [
-        new AgentConfigEmitter(),
+        Configuration,
         new ServiceEmitter(),
         new SystemdEmitter(),
         new SupervisorEmitter(),
-        new RejoinEmitter(),
         new BindAddressEmitter(),
-        new BackupEmitter(),
-        new DnsForwardEmitter(),
-        new EnvoyEmitter(),
         new PoolEmitter(),
+        new RejoinEmitter(),
+        new BackupEmitter(),
+        new EnvoyEmitter(),
+        new DnsForwardEmitter(),
     ];
 
     public static readonly ImmutableArray<IHostEmitter> Hosts =
     [
-        new FirewallEmitter(),
         new KeepalivedEmitter(),
         new SiteEmitter(),
+        new FirewallEmitter(),
         new AppEmitter(),
         new CustomFileEmitter(),
     ];
@@ -31,6 +36,9 @@ internal static class EmitterCatalog
         new NginxEmitter(),
         new HaproxyEmitter(),
     ];
+
+    /// <summary>All that write files for hosts.</summary>
+    public static readonly ImmutableArray<IFileEmitter> ForFiles = [.. Agents, .. LoadBalancers, .. Hosts];
 
     public static readonly ImmutableArray<ITopologyEmitter> Prometheus =
     [
@@ -46,4 +54,7 @@ internal static class EmitterCatalog
         new ReadmeEmitter(),
         new ClusterEmitter(),
     ];
+
+    public static ILoadBalancerEmitter FindProxy(BalancerSoftware software) =>
+        LoadBalancers.Single(emitter => emitter.Software == software);
 }

@@ -19,8 +19,11 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
     public HostFile(string path, Content content, string mode = "0644")
         : this(path, content, mode, "root", "root") { }
 
-    /// <summary>What it is for. <see cref="BundleBuilder"/> takes that from the emitter.</summary>
+    /// <summary>What it is for, as its emitter says.</summary>
     public FileKind Kind { get; init; } = FileKind.Installation;
+
+    /// <summary>The keys of the inventory that its emitter names as its own.</summary>
+    public ImmutableArray<string> Keys { get; private init; } = [];
 
     /// <summary>
     /// The least that Consul or the proxy must do after the file has changed. For the agent's configuration,
@@ -48,6 +51,9 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
         return (next ?? old)!.Effect;
     }
 
+    /// <summary>Adds what its emitter declares.</summary>
+    internal HostFile From(IFileEmitter emitter) => this with { Kind = emitter.Kind, Keys = emitter.Keys };
+
     /// <summary>The unit or supervisor program of an agent. The inventory can replace its template.</summary>
     internal static HostFile CreateUnit(string path, IniFile unit)
     {
@@ -64,7 +70,7 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
     }
 }
 
-/// <summary>What a file in a host's directory of the bundle is for.</summary>
+/// <summary>What a file in a host's directory of the bundle is for, as far as other code treats it apart.</summary>
 public enum FileKind
 {
     /// <summary><c>install.conf</c> and <c>setup.sh</c>, which describe all other files.</summary>
@@ -77,12 +83,8 @@ public enum FileKind
     Unit,
 
     App,
-    Backup,
     Custom,
-    DnsForward,
-    Envoy,
     Firewall,
-    Keepalived,
 
     /// <summary>What sets up a machine of a pool at its boot.</summary>
     Pool,
@@ -92,10 +94,12 @@ public enum FileKind
 
     /// <summary>The configuration of a load balancer.</summary>
     Proxy,
-    Rejoin,
 
     /// <summary>The HTTP site of nginx.</summary>
     Site,
+
+    /// <summary>Any other program that runs beside Consul, such as the backup.</summary>
+    Other,
 }
 
 /// <summary>What Consul or the proxy needs to use a changed file, from least to most.</summary>

@@ -4,11 +4,35 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
 
-/// <summary>Writes one kind of files for a host.</summary>
+/// <summary>Writes one kind of files for a host, and declares what the plan and the README know about them.</summary>
 internal interface IFileEmitter
 {
-    FileKind Kind { get; }
+    FileKind Kind => FileKind.Other;
+
+    /// <summary>
+    /// The keys of the inventory that can change its files, but not all files, such as <c>backup</c>. For the plan, a
+    /// key that some emitters name explains only their files. A key that none names can explain any generated file.
+    /// </summary>
+    /// <remarks>Return the same array each time, because files with different ones aren't equal.</remarks>
+    ImmutableArray<string> Keys => [];
+
+    /// <summary>Its files that <c>templates: { NAME: false }</c> can leave out.</summary>
+    IEnumerable<OptionalFile> OptionalFiles => [];
+
+    /// <summary>Its lines in the README: what its files run on a managed host, or change on that machine.</summary>
+    IEnumerable<ReadmeLine> Describe(Host host, Topology topology) => [];
 }
+
+/// <summary>A line in the README's table of what runs on hosts.</summary>
+/// <param name="Name">A unit, a program or a file.</param>
+/// <param name="Purpose">Sentences in Markdown.</param>
+internal readonly record struct ReadmeLine(string Name, string Purpose);
+
+/// <summary>A file that a bundle can do without, or several that need each other.</summary>
+/// <param name="Templates">Setting one of them to <c>false</c> leaves out all.</param>
+/// <param name="IsOn">Whether a host gets it if nothing is left out.</param>
+/// <param name="Loss">Completes "Without it,". Null if the file only tunes something.</param>
+internal sealed record OptionalFile(ImmutableArray<string> Templates, Func<Host, bool> IsOn, string? Loss = null);
 
 /// <summary>Writes files that depend only on the agent and the templates.</summary>
 internal interface IAgentEmitter : IFileEmitter
@@ -19,8 +43,10 @@ internal interface IAgentEmitter : IFileEmitter
 /// <summary>
 /// Writes the files of a proxy. One proxy serves all load balancers on its machine, also those of other datacenters.
 /// </summary>
-internal interface ILoadBalancerEmitter
+internal interface ILoadBalancerEmitter : IFileEmitter
 {
+    FileKind IFileEmitter.Kind => FileKind.Proxy;
+
     BalancerSoftware Software { get; }
 
     /// <param name="balancers">The managed load balancers on one machine that run this software, at least one.</param>

@@ -9,6 +9,8 @@ namespace ConsulGen.Core.Topologies;
 public sealed record Agent(string Name, string Datacenter, string Address, SourceSpan Span)
     : Host(Name, Datacenter, Address, Span)
 {
+    internal static readonly ImmutableArray<string> RejoinTemplates = ["rejoin.service", "rejoin.sh"];
+
     public required bool IsServer { get; init; }
 
     public override Role Role => IsServer ? Role.Server : Role.Client;
@@ -112,7 +114,7 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// <summary>Whether a unit restarts this client when it has lost all servers.</summary>
     public bool HasRejoinUnit =>
         WantsRejoin
-        && Keeps(OptionalFiles.Rejoin)
+        && Keeps(RejoinTemplates)
         && this is { IsServer: false, Install.Systemd: true, RetryJoin.Items.IsEmpty: false }
         && HttpApi.FromAgent(this) is { IsGuessed: false };
 

@@ -36,9 +36,11 @@ public closed record Host(string Name, string Datacenter, string Address, Source
     public bool IsManaged { get; init; } = true;
 
     /// <summary>What the inventory's <c>templates</c> set to false.</summary>
-    public OptionalFiles LeftOutFiles { get; init; }
+    public EquatableList<string> LeftOutTemplates { get; init; } = [];
 
-    public bool Keeps(OptionalFiles file) => (LeftOutFiles & file) == 0;
+    /// <summary>Whether the inventory leaves out none of these templates.</summary>
+    public bool Keeps(params ImmutableArray<string> templates) =>
+        LeftOutTemplates.Count == 0 || !templates.Any(LeftOutTemplates.Contains);
 
     /// <summary>The pool that this host stands for, or null for a single host.</summary>
     public Pool? Pool { get; init; }

@@ -12,11 +12,12 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 public sealed class Topology
 {
+    private static readonly Derived<Effects> DerivedEffects = new(topology => new Effects(topology));
+
     private readonly Lazy<ImmutableArray<Agent>> _distinct;
     private readonly Lazy<ImmutableArray<Agent>> _distinctConfigs;
     private readonly Lazy<ImmutableArray<AgentDefinitions>> _definitions;
     private readonly Lazy<ImmutableArray<ConfigEntry>> _allEntries;
-    private readonly ConcurrentDictionary<Type, object> _derived = [];
     private readonly Lazy<bool> _usesMesh;
     private readonly Lazy<Topology> _managed;
     private readonly Lazy<RequiredSecrets> _requiredSecrets;
@@ -81,7 +82,10 @@ public sealed class Topology
     public ImmutableSortedDictionary<string, SecretDefinition> Secrets { get; init; } =
         ImmutableSortedDictionary<string, SecretDefinition>.Empty;
 
-    public Effects Effects => GetOrCreate(topology => new Effects(topology));
+    /// <summary>Whether the inventory contains the value of a secret.</summary>
+    public bool HasPlaintextSecrets => Secrets.Values.Any(secret => secret.Source == SecretSource.Literal);
+
+    public Effects Effects => DerivedEffects.For(this);
 
     public RequiredSecrets RequiredSecrets => _requiredSecrets.Value;
 
@@ -285,10 +289,8 @@ public sealed class Topology
     public Topology With(TemplateSet templates) =>
         templates == Templates ? this : Copy(Datacenters, templates: templates);
 
-    /// <summary>Creates an object that describes this topology once, and keeps it. Thread-safe.</summary>
-    /// <typeparam name="T">There is one object of each type.</typeparam>
-    public T GetOrCreate<T>(Func<Topology, T> create)
-        where T : class => (T)_derived.GetOrAdd(typeof(T), _ => create(this));
+    /// <summary>The results of each <see cref="Derived{T}"/> that has been asked for.</summary>
+    internal ConcurrentDictionary<object, Lazy<object>> DerivedValues { get; } = [];
 
     private Topology OnlyManaged() =>
         Hosts.All(h => h.IsManaged)

@@ -143,7 +143,7 @@ internal static class ContractWriter
             ("size", pool.IsServer ? pool.Size : null),
             ("optional", pool.IsOptional ? true : null),
             ("backup_max_age", pool.ActiveBackup?.MaxAgeSeconds),
-            ("files", new PoolImage(pool, topology).Hash),
+            ("files", new PoolImage(new(pool, topology), topology).Hash),
             ("secrets", JsonLines.List(secrets.Versioned.Select(reference => reference.Text))),
             ("management_token", secrets.ManagementToken is { } token ? JsonLines.Map(("secret", token.Text)) : null)
         );

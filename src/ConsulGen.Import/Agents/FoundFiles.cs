@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -16,13 +17,12 @@ internal sealed class FoundFiles
     private readonly Dictionary<string, BundledHost> _hosts = new(StringComparer.Ordinal);
 
     /// <summary>Paths of files that add to other files, such as an <c>EnvironmentFile</c>.</summary>
-    private readonly HashSet<string> _used = new(StringComparer.Ordinal);
+    private readonly ConcurrentQueue<string> _used = [];
 
-    /// <summary>The files that <see cref="Add"/> has tried to read.</summary>
+    /// <summary>The files that it has tried to read.</summary>
     private readonly List<SourceText> _read = [];
 
-    /// <summary>The files and directories that the commands name.</summary>
-    private HashSet<string>? _configPaths;
+    private readonly UnitFile.Parser _units = new();
 
     public IReadOnlyList<ConfigFile> Configs => _configs;
 
@@ -53,15 +53,20 @@ internal sealed class FoundFiles
             .Where(BundledHost.Describes)
             .GroupBy(f => ImportPath.ParentOf(f.Path))
             .ToDictionary(group => group.Key, group => group.MinBy(f => f.Path, StringComparer.Ordinal));
-        // The commands come first, because they say which configuration files Consul reads.
-        foreach (var file in OnHosts(files).OrderBy(f => AgentCommand.IsConfigFile(f.Path)))
+        foreach (var file in OnHosts(files))
         {
             if (!descriptions.TryGetValue(ImportPath.ParentOf(file.Path), out var description))
-                found.Add(file);
+                found._read.Add(file);
             else if (file == description)
                 found.AddBundledHost(file);
         }
 
+        // The commands come first, because they say which configuration files Consul reads.
+        var byKind = found._read.ToLookup(file => AgentCommand.IsConfigFile(file.Path));
+        found._launches.AddRange(findings.ReadAll([.. byKind[false]], found.ReadLaunches).SelectMany(some => some));
+        HashSet<string> named = [.. found._launches.SelectMany(launch => launch.Command.Paths)];
+        var configs = findings.ReadAll([.. byKind[true]], (f, own) => ConfigFile.Read(f, IsReadByAgent(f, named), own));
+        found._configs.AddRange(configs.OfType<ConfigFile>());
         found.ReportGroups();
         found.ReportUnreadFiles();
         return found;
@@ -78,11 +83,10 @@ internal sealed class FoundFiles
 
     private void ReportUnreadFiles()
     {
-        _used.UnionWith(_configs.Select(c => c.Path));
-        _used.UnionWith(_launches.Select(l => l.Source.Path));
-        _used.UnionWith(_findings.Findings.Select(f => f.Span.Path));
+        HashSet<string> used = [.. _used, .. _configs.Select(c => c.Path), .. _launches.Select(l => l.Source.Path)];
+        used.UnionWith(_findings.Findings.Select(f => f.Span.Path));
         var scripts = _launches.Where(l => l.Name is null).Select(l => Path.GetFileName(l.Source.Path)).ToHashSet();
-        foreach (var file in _read.Where(f => !_used.Contains(f.Path)))
+        foreach (var file in _read.Where(f => !used.Contains(f.Path)))
         {
             if (_hosts.ContainsKey(ImportPath.FromPath(ImportPath.ParentOf(file.Path)).Host))
                 continue;
@@ -153,55 +157,43 @@ internal sealed class FoundFiles
             ReportSkipped(conf, "This host is a load balancer.", "Add it to `load_balancers`, with its `listeners`.");
     }
 
-    private void Add(SourceText source)
+    private List<Launch> ReadLaunches(SourceText source, FindingBag findings)
     {
         var directory = ImportPath.ParentOf(source.Path);
-        var name = source.Path[(source.Path.LastIndexOf('/') + 1)..];
-        _read.Add(source);
-        switch (name[(name.LastIndexOf('.') + 1)..])
+        return Path.GetExtension(source.Path) switch
         {
-            case "hcl" or "json":
-                if (ConfigFile.Read(source, IsReadByAgent(source), _findings) is { } config)
-                    _configs.Add(config);
-                break;
-            case "service":
-                AddUnit(source, directory);
-                break;
-            case "conf" or "ini" when source.Text.Contains("[program:", StringComparison.Ordinal):
-                _launches.AddRange(ProgramReader.Read(source, ImportPath.FromPath(directory).OnHost, _findings));
-                break;
-            default:
-                _launches.AddRange(CommandLineReader.Read(source, _findings));
-                break;
-        }
+            ".service" => ReadUnit(source, directory, findings) is { } launch ? [launch] : [],
+            ".conf" or ".ini" when source.Text.Contains("[program:", StringComparison.Ordinal) =>
+                [.. ProgramReader.Read(source, ImportPath.FromPath(directory).OnHost, findings)],
+            _ => CommandLineReader.Read(source, findings),
+        };
     }
 
-    private bool IsReadByAgent(SourceText file)
+    /// <param name="named">The files and directories that the commands name.</param>
+    private static bool IsReadByAgent(SourceText file, HashSet<string> named)
     {
-        _configPaths ??= [.. _launches.SelectMany(launch => launch.Command.Paths)];
         var directory = ImportPath.ParentOf(file.Path);
         var onHost = ImportPath.FromPath(directory).OnHost ?? directory;
         return Path.GetFileName(directory) == "consul.d"
-            || _configPaths.Overlaps([onHost, $"{onHost}/{Path.GetFileName(file.Path)}"]);
+            || named.Overlaps([onHost, $"{onHost}/{Path.GetFileName(file.Path)}"]);
     }
 
     /// <summary>
     /// Reads a unit with its drop-ins, which apply in the order of their names. A drop-in in /etc hides others with the
     /// same name.
     /// </summary>
-    private void AddUnit(SourceText unit, string directory)
+    private Launch? ReadUnit(SourceText unit, string directory, FindingBag findings)
     {
         var dropIns = _dropIns[SplitHostAndName(unit.Path + ".d")]
             .OrderBy(f => Path.GetFileName(f.Path), StringComparer.Ordinal)
             .ThenByDescending(f => f.Path.Contains("etc/systemd/", StringComparison.Ordinal))
             .ToList();
-        var active = dropIns.DistinctBy(f => Path.GetFileName(f.Path)).ToImmutableArray();
+        var files = dropIns.DistinctBy(f => Path.GetFileName(f.Path)).Prepend(unit).Select(_units.Parse);
         var onHost = ImportPath.FromPath(directory).OnHost;
-        if (UnitReader.Read(unit, active, onHost, p => FindEnvironmentFile(directory, p), _findings) is { } launch)
-        {
-            _launches.Add(launch);
-            _used.UnionWith(dropIns.Select(f => f.Path));
-        }
+        var launch = UnitReader.Read([.. files], onHost, path => FindEnvironmentFile(directory, path), findings);
+        if (launch is not null)
+            dropIns.ForEach(file => _used.Enqueue(file.Path));
+        return launch;
     }
 
     /// <summary>The file at this path on the unit's machine, or with the same name next to the unit.</summary>
@@ -214,7 +206,7 @@ internal sealed class FoundFiles
         ];
         var file = paths.SelectMany(p => _files[p]).FirstOrDefault();
         if (file is not null)
-            _used.Add(file.Path);
+            _used.Enqueue(file.Path);
         return file;
     }
 

@@ -53,7 +53,7 @@ internal sealed class HostReader(FindingBag findings)
     public ImmutableArray<ImportedHost> Read(ImmutableArray<FoundAgent> agents)
     {
         _hasSeveralAgents = agents.Length > 1;
-        var configs = agents.Select(a => a.Config).ToList();
+        var configs = ParallelWork.Select(agents, agent => agent.Config);
         foreach (var config in configs)
             Secrets.Collect(config, "");
         var hosts = new List<ImportedHost>();

@@ -156,8 +156,8 @@ public sealed class CollectedHost
             [var file, ..] when agent.Text("manager") == "supervisor" => ProgramReader
                 .Read(file, ImportPath.ParentOf(paths[0]), _findings, unit, running)
                 .FirstOrDefault(),
-            [var file, .. var dropIns] => UnitReader.Read(file, dropIns, null, FindFile, _findings, unit, running),
-            _ => null,
+            [] => null,
+            _ => UnitReader.Read([.. files.Select(f => new UnitFile(f))], null, FindFile, _findings, unit, running),
         };
         ProgramReader.ReportGroups(files, launch is null ? [] : [launch], _findings);
         if (launch is null)

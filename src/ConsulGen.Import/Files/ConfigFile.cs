@@ -52,7 +52,10 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     ];
 
     /// <summary>All that the file sets, also what Consul doesn't know.</summary>
-    public ImmutableArray<Setting> Settings { get; init; } = [];
+    public IEnumerable<Setting> Settings => Setting.FindAll(Raw);
+
+    /// <summary>Its content before decoding.</summary>
+    private MapValue Raw { get; init; } = MapValue.Empty;
 
     /// <summary>Whether it is a service in the form that the API takes, and that no agent can read.</summary>
     public bool IsForApi { get; private init; }
@@ -104,7 +107,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
                 )
             )
             {
-                Settings = [.. Setting.FindAll(raw)],
+                Raw = raw,
                 IsForApi = true,
             };
         if (raw.Entries.Any(e => e.Key is "Kind" or "kind") && raw.Entries.Any(e => e.Key is "Name" or "name"))
@@ -136,9 +139,11 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     }
 
     /// <summary>Reads a file that an agent is known to read. Null if its syntax is wrong, which is reported.</summary>
-    /// <param name="version">Null to report only what all versions refuse.</param>
-    public static ConfigFile? ReadKnown(SourceText source, FindingBag findings, ConsulVersion? version = null) =>
-        Parse(source, findings) is { } raw ? Decode(source, raw, findings, version) : null;
+    public static ConfigFile? ReadKnown(SourceText source, FindingBag findings) =>
+        Parse(source, findings) is { } raw ? Decode(source, raw, findings) : null;
+
+    /// <summary>Decodes it again as an agent of this version does, and reports what that agent refuses.</summary>
+    public ConfigFile DecodeAs(ConsulVersion version, FindingBag findings) => Decode(Source, Raw, findings, version);
 
     /// <summary>Whether it configures Nomad, Vault or consul-template, outside a directory of Consul.</summary>
     public static bool BelongsToAnotherProgram(SourceText source) =>
@@ -166,7 +171,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
         if (file.MarkedEncoding is not null)
             ReportByteOrderMark(file, "Consul", findings);
         var decoder = new ConfigDecoder(findings, file.Path.EndsWith(".json", StringComparison.Ordinal), version);
-        return new(file, decoder.Decode(raw, "")) { Settings = [.. Setting.FindAll(raw)] };
+        return new(file, decoder.Decode(raw, "")) { Raw = raw };
     }
 
     /// <summary>

@@ -143,9 +143,9 @@ public sealed class AgentLinter
             from agent in import.Agents.Select(host => host.Found)
             from file in agent.Files.Concat(agent.Launch?.Command.Fragments ?? [])
             where !file.IsForApi || agent.Files.Any(f => !f.IsForApi && f.DirectoryPath == file.DirectoryPath)
-            select (file.Source, agent.Version);
-        foreach (var (source, version) in files.Distinct())
-            ConfigFile.ReadKnown(source, findings, version ?? ConsulVersion.Newest);
+            select (File: file, Version: agent.Version ?? ConsulVersion.Newest);
+        var distinct = files.DistinctBy(read => (read.File.Source, read.Version)).ToList();
+        findings.ReadAll(distinct, (read, own) => read.File.DecodeAs(read.Version, own));
         foreach (var file in FindSkippedFiles(import))
             ConfigFile.ReadKnown(file, findings);
         return findings.Findings;
@@ -202,8 +202,9 @@ public sealed class AgentLinter
     {
         var span = hosts[0].Span;
         var federation = Assumptions.InferFederation(hosts);
-        var datacenters = hosts
-            .Zip(DerivedValues.Without(hosts, federation), (host, rest) => (Host: host, Node: CreateHost(host, rest)))
+        var shortened = hosts.Zip(DerivedValues.Without(hosts, federation)).ToList();
+        var datacenters = ParallelWork
+            .Select(shortened, pair => (Host: pair.First, Node: CreateHost(pair.First, pair.Second)))
             .GroupBy(h => h.Host.Datacenter)
             .Select(datacenter => (datacenter.Key, Nest(datacenter.GroupBy(h => h.Host.IsServer).Select(CreateRole))));
         return Map(

@@ -16,9 +16,9 @@ public static class SkippedInput
     public static IEnumerable<(SourceSpan Span, string Reason)> Find(ImportResult import)
     {
         var launches = import.Agents.Select(host => host.Found.Launch).OfType<Launch>().ToList();
-        var units = launches.SelectMany(launch => launch.UnitFiles).Distinct().ToList();
+        var units = launches.SelectMany(launch => launch.UnitFiles).DistinctBy(unit => unit.Source).ToList();
         var judged = import.Agents.SelectMany(host => host.Found.Files, (_, file) => file.Path).ToHashSet();
-        judged.UnionWith(units.Concat(launches.Select(launch => launch.Source)).Select(file => file.Path));
+        judged.UnionWith(units.Select(unit => unit.Source.Path).Concat(launches.Select(launch => launch.Source.Path)));
         judged.UnionWith(AgentLinter.FindSkippedFiles(import).Select(file => file.Path));
 
         string[] rules = [ImportRules.OtherFile, ImportRules.NotCarriedOver, ImportRules.LeftOut];
@@ -32,7 +32,7 @@ public static class SkippedInput
                 : (note.Span, note.Message);
         }
 
-        var directives = units.SelectMany(unit => IniFile.Parse(unit).Directives).Where(IsSkipped);
+        var directives = units.SelectMany(unit => unit.Directives).Where(IsSkipped);
         foreach (var line in directives.DistinctBy(line => line.Setting!.Value.Key))
             yield return (line.Span, $"No rule reads `{line.Setting!.Value.Key.Truncate()}` in this section.");
         if (launches.Find(launch => !launch.Supervisor.IsEmpty || !launch.Environment.IsEmpty) is { } program)

@@ -11,7 +11,8 @@ internal static class StartConditions
 
     public static void Check(IEnumerable<ImportedHost> hosts, ImportResult import, FindingBag findings)
     {
-        var files = import.Files.ToLookup(file => ImportPath.FromPath(file.Path));
+        var configs = import.Files.Where(file => AgentCommand.IsConfigFile(file.Path));
+        var files = configs.ToLookup(file => ImportPath.FromPath(file.Path));
         // Only files with a known path on the host are checked. Others can get another name on their way there.
         foreach (var agent in hosts.Select(host => host.Found).Where(agent => agent.Location.OnHost is not null))
             foreach (var line in ListConditions(agent.Launch?.UnitFiles ?? []))
@@ -36,9 +37,9 @@ internal static class StartConditions
     /// <summary>
     /// The unit's conditions, last first. Those before an empty value are left out, because that resets them.
     /// </summary>
-    private static IEnumerable<IniLine> ListConditions(IEnumerable<SourceText> unitFiles) =>
+    private static IEnumerable<IniLine> ListConditions(IEnumerable<UnitFile> unitFiles) =>
         unitFiles
-            .SelectMany(file => IniFile.Parse(file).Directives)
+            .SelectMany(file => file.Directives)
             .Where(line => line.Section == "Unit" && Directives.Contains(line.Setting?.Key))
             .Reverse()
             .TakeWhile(line => line.Setting?.Value != "");

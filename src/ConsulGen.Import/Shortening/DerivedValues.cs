@@ -43,7 +43,7 @@ internal static class DerivedValues
         // In a federation, `primary_datacenter` stays even if it equals the derived value, so that a datacenter that is
         // added later can't become the primary.
         var isFederated = hosts.Select(h => h.Datacenter).Distinct(StringComparer.Ordinal).Skip(1).Any();
-        return [.. hosts.Select(host => RemoveDerived(host, agents[(host.Datacenter, host.Name)], isFederated))];
+        return [.. ParallelWork.Select(hosts, h => RemoveDerived(h, agents[(h.Datacenter, h.Name)], isFederated))];
     }
 
     private static MapValue RemoveDerived(ImportedHost host, Agent derived, bool isFederated)

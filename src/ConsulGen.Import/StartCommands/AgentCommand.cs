@@ -255,5 +255,5 @@ public sealed record Launch(SourceSpan Span, string? Name, AgentCommand Command)
     public ImmutableArray<IniLine> Directives { get; init; } = [];
 
     /// <summary>A systemd unit and its drop-ins, in the order in which systemd reads them.</summary>
-    public ImmutableArray<SourceText> UnitFiles { get; init; } = [];
+    public ImmutableArray<UnitFile> UnitFiles { get; init; } = [];
 }

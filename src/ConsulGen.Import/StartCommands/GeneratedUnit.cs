@@ -67,7 +67,7 @@ internal sealed class GeneratedUnit
         var samples = new Dictionary<string, ILookup<string, string>>();
         foreach (var agent in topology.Agents)
         {
-            var unit = BundleBuilder.PlacedFiles(agent, topology).Single(file => file.Directives is not null);
+            var unit = new HostPart(agent, topology).Placed.Single(file => file.Directives is not null);
             samples[agent.Name] = IniFile
                 .Parse(unit.Content.Text)
                 .Directives.Where(line => line.Section is not ("Unit" or "Install") && !StartGuards.IsGuard(line))

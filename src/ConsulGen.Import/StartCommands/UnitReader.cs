@@ -17,12 +17,12 @@ internal static partial class UnitReader
     /// <summary>
     /// Reads how a systemd unit and its drop-ins start Consul. Null if the unit doesn't start an agent.
     /// </summary>
+    /// <param name="files">The unit, and then its drop-ins.</param>
     /// <param name="fileAt">The text of the same machine's file at an absolute path; null if it isn't there.</param>
     /// <param name="name">Null for the name of the file.</param>
     /// <param name="running">The command of the unit's agent, if that is known.</param>
     public static Launch? Read(
-        SourceText source,
-        ImmutableArray<SourceText> dropIns,
+        ImmutableArray<UnitFile> files,
         string? directory,
         Func<string, SourceText?> fileAt,
         FindingBag findings,
@@ -30,14 +30,14 @@ internal static partial class UnitReader
         AgentCommand? running = null
     )
     {
-        ImmutableArray<SourceText> files = [source, .. dropIns];
+        var source = files[0].Source;
         var lines = MergeDirectives(files);
         if (name?.Split('@') is [_, var instance])
-            lines = lines.ConvertAll(l => l with { Text = LaunchSettings.Instance().Replace(l.Text, _ => instance) });
+            lines = lines.ConvertAll(l => l.WithText(LaunchSettings.Instance().Replace(l.Text, _ => instance)));
         var start = lines.FindLast(l => l.Setting?.Key == "ExecStart");
         var variables = ReadVariables(lines, fileAt);
         var command = start is null ? null : running ?? ReadCommand(start, variables, findings);
-        if (command is not null || files.Any(file => UnreadFiles.MentionsAgent(file.Text)))
+        if (command is not null || files.Any(file => UnreadFiles.MentionsAgent(file.Source.Text)))
             UnitSyntax.Check(files, lines, findings);
         if (start is null || command is null)
             return null;
@@ -61,9 +61,10 @@ internal static partial class UnitReader
         (string Name, Value Settings)[] sections =
         [
             ("Service", LaunchSettings.Keep(lines, source, name, GeneratedUnit.Systemd, findings)),
-            ("Unit", ReadDependencies(files, findings)),
+            ("Unit", isOurs ? MapValue.Empty : ReadDependencies(files, findings)),
         ];
-        ReportInstallSection(files, findings);
+        if (!isOurs)
+            ReportInstallSection(files, findings);
         return launch with
         {
             UnitFiles = files,
@@ -89,7 +90,7 @@ internal static partial class UnitReader
     }
 
     /// <summary>The directives of a unit's <c>[Service]</c> section as they are, each with its position.</summary>
-    public static MapValue ReadService(ImmutableArray<SourceText> files) =>
+    public static MapValue ReadService(ImmutableArray<UnitFile> files) =>
         MapValue.Sorted(
             from line in MergeDirectives(files)
             let value = new ScalarValue(ScalarKind.String, line.Setting!.Value.Value) { Origin = new(line.Span) }
@@ -102,7 +103,7 @@ internal static partial class UnitReader
         );
 
     /// <summary>An empty value resets a directive. Otherwise, lists grow and the last other value wins.</summary>
-    private static List<IniLine> MergeDirectives(ImmutableArray<SourceText> files)
+    private static List<IniLine> MergeDirectives(ImmutableArray<UnitFile> files)
     {
         var lines = ListDirectives(files, "Service");
         var merged = new List<IniLine>();
@@ -118,11 +119,11 @@ internal static partial class UnitReader
     }
 
     /// <summary>The lines of a section, without those that <see cref="UnitSyntax"/> reports as ignored.</summary>
-    public static IEnumerable<IniLine> ListDirectives(ImmutableArray<SourceText> files, string section) =>
+    public static IEnumerable<IniLine> ListDirectives(ImmutableArray<UnitFile> files, string section) =>
         from file in files
-        from line in IniFile.Parse(file).Directives
+        from line in file.Directives
         where line.Section == section && UnitSyntax.IsDirective(line)
-        where !LaunchSettings.IsOfBundle(file) || !StartGuards.IsGuard(line)
+        where !LaunchSettings.IsOfBundle(file.Source) || !StartGuards.IsGuard(line)
         select line;
 
     /// <summary>Whether systemd adds the values of a repeated directive.</summary>
@@ -135,12 +136,11 @@ internal static partial class UnitReader
     private static partial Regex ListDirective();
 
     /// <summary>The directives of <c>[Unit]</c> that ask for more than a network.</summary>
-    private static MapValue ReadDependencies(ImmutableArray<SourceText> files, FindingBag findings)
+    private static MapValue ReadDependencies(ImmutableArray<UnitFile> files, FindingBag findings)
     {
         const string Online = "network-online.target";
         var settings = new List<(string Key, Value Value)>();
-        var lines = ListDirectives(files, "Unit");
-        foreach (var group in lines.GroupBy(l => l.Setting!.Value.Key).Where(_ => !LaunchSettings.IsOfBundle(files[0])))
+        foreach (var group in ListDirectives(files, "Unit").GroupBy(l => l.Setting!.Value.Key))
         {
             var words = group.SelectMany(l => l.Setting!.Value.Value.Split(' ', '\t'));
             var units = words.Except(["", "network.target", Online]);
@@ -156,9 +156,9 @@ internal static partial class UnitReader
     }
 
     /// <summary>Reports what <c>systemctl enable</c> does for the unit, besides starting it with the machine.</summary>
-    private static void ReportInstallSection(ImmutableArray<SourceText> files, FindingBag findings)
+    private static void ReportInstallSection(ImmutableArray<UnitFile> files, FindingBag findings)
     {
-        foreach (var line in ListDirectives(files, "Install").Where(_ => !LaunchSettings.IsOfBundle(files[0])))
+        foreach (var line in ListDirectives(files, "Install"))
             if (line.Setting is not (("WantedBy", "multi-user.target" or "default.target") or ("DefaultInstance", _)))
                 LaunchSettings.ReportLeftOut(line, findings);
     }

@@ -8,13 +8,13 @@ internal static partial class UnitSyntax
 {
     /// <param name="files">The unit and its drop-ins.</param>
     /// <param name="service">The effective directives of <c>[Service]</c>.</param>
-    public static void Check(ImmutableArray<SourceText> files, List<IniLine> service, FindingBag findings)
+    public static void Check(ImmutableArray<UnitFile> files, List<IniLine> service, FindingBag findings)
     {
         foreach (var file in files)
         {
-            if (file.MarkedEncoding is not (null or UTF8Encoding))
-                ConfigFile.ReportByteOrderMark(file, "systemd", findings);
-            foreach (var line in IniFile.Parse(file).Lines)
+            if (file.Source.MarkedEncoding is not (null or UTF8Encoding))
+                ConfigFile.ReportByteOrderMark(file.Source, "systemd", findings);
+            foreach (var line in file.Lines)
                 if (line.Kind == IniLineKind.Invalid)
                     ReportBroken(line, "A heading must end with `]`.", "Put a comment into a line of its own.");
                 else if (ExplainIgnored(line) is var (cause, help))

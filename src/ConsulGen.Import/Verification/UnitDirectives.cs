@@ -14,7 +14,7 @@ internal static class UnitDirectives
         return Read(
             text.Contains("[program:", StringComparison.Ordinal)
                 ? ProgramReader.ListPrograms(IniFile.ParseSupervisor(source)).SelectMany(program => program.Options)
-                : UnitReader.ListDirectives([source], "Service")
+                : UnitReader.ListDirectives([new UnitFile(source)], "Service")
         );
     }
 

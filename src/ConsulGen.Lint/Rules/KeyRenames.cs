@@ -8,6 +8,8 @@ namespace ConsulGen.Lint;
 /// <summary>Finds keys that have another name in the agent's release.</summary>
 internal sealed class KeyRenames
 {
+    private static readonly Derived<KeyRenames> Shared = new(topology => new KeyRenames(topology));
+
     /// <summary>Keys with a new name and the same meaning. If both are in one map, by both names.</summary>
     private static readonly Dictionary<string, (AgentKey Old, AgentKey New)> Renamed = FindRenamed();
 
@@ -32,7 +34,7 @@ internal sealed class KeyRenames
 
     /// <summary>The fix for a key. Hosts can share a key, so it has one only if all need the same name.</summary>
     public static Fix? FindFix(SourceSpan key, Topology topology) =>
-        topology.GetOrCreate(topology => new KeyRenames(topology))._fixes.GetValueOrDefault(key);
+        Shared.For(topology)._fixes.GetValueOrDefault(key);
 
     /// <summary>A name such as <c>ui_config.enabled</c> moves the key into a new block.</summary>
     private static Fix? Rename(AgentKeyWalk.Visit visit, string name)

@@ -36,9 +36,14 @@ public class RuleDescriptor(string? name = null) : DocumentedRule(name)
     public bool ComparesInventories { get; init; }
 
     /// <summary>
-    /// Whether an earlier ConsulGen built inventories with this error. The old side of a plan can then have it.
+    /// Whether the files of hosts can be rendered despite a finding. They are then checked too, and the old side of a
+    /// plan can have it. Set it for a reader's error that loses no value.
     /// </summary>
-    public bool IsNewError { get; init; }
+    public bool AllowsRendering
+    {
+        get => field || IsConfigurable;
+        init;
+    }
 
     /// <summary>The page's file, and a last section that says whether and how you can ignore the rule.</summary>
     public override string Page => $"{base.Page}\n## Options\n\n{DescribeOptions()}\n";

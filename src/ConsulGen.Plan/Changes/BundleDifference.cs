@@ -180,7 +180,7 @@ internal sealed class BundleDifference
         var unexplained = changedPaths.Except(SkippedPaths).ToHashSet();
         var directories = unexplained.Select(GetHostDirectory).ToHashSet();
         var hosts = _built.DeployedHosts.Where(host => directories.Contains(host.BundlePath)).ToList();
-        ParallelWork.ForEach(hosts, host => Explain(BundleBuilder.FilesOf(host, _built, !oldBundle.HasHashes)));
+        ParallelWork.ForEach(hosts, host => Explain(new HostPart(host, _built, isForReview: true).Files));
         if (unexplained.Count > 0)
             Explain(oldBundle.Part(BundleBuilder.PartWithoutHost));
         return unexplained.Count == 0;

@@ -10,28 +10,23 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal static class FileCauses
 {
-    /// <summary>Whether the change of a host's key, such as <c>ports.http</c>, can alter a kind of its files.</summary>
-    public static bool CanChange(KeyPath key, FileKind kind) =>
-        key.Root switch
-        {
-            KeyChange.FilesPath => false,
-            var root when LevelKey.Find(root) is { IsInNoFile: true } => false,
-            _ when kind == FileKind.Installation => true,
-            "apps" => kind is FileKind.App or FileKind.Envoy or FileKind.Unit,
-            "backup" => kind is FileKind.Backup or FileKind.Unit,
-            "dns_forward" => kind == FileKind.DnsForward,
-            "environment" or "supervisor" or "systemd" => kind == FileKind.Unit,
-            "files" => kind == FileKind.Custom,
-            "firewall" => kind == FileKind.Firewall,
-            "nginx" => kind == FileKind.Proxy,
-            "rejoin" => kind == FileKind.Rejoin,
-            "secrets" or "shares_vip_with" => kind == FileKind.Keepalived,
-            "services" => kind is FileKind.Agent or FileKind.App or FileKind.Envoy or FileKind.Unit,
-            Site.Key => kind is FileKind.Site or FileKind.Custom,
-            "templates" => kind is not (FileKind.Agent or FileKind.Custom),
-            _ when TuningKey.Find($"agent.{key}") is not null => kind is FileKind.Agent or FileKind.Unit,
-            _ => kind != FileKind.Custom,
-        };
+    /// <summary>Whether the change of a host's key, such as <c>ports.http</c>, can alter any of its files.</summary>
+    public static bool CanChangeFiles(KeyPath key) =>
+        key.Root != KeyChange.FilesPath && LevelKey.Find(key.Root) is not { IsInNoFile: true };
+
+    /// <summary>Whether it can alter one of these files.</summary>
+    /// <param name="keys">The file's <see cref="HostFile.Keys"/>.</param>
+    public static bool CanChange(KeyPath key, FileKind kind, ImmutableArray<string> keys)
+    {
+        if (!CanChangeFiles(key) || kind == FileKind.Installation)
+            return CanChangeFiles(key);
+        if (FileKeys.IsLimited(key.Root))
+            return keys.Contains(key.Root);
+        if (key.Root == "templates")
+            return kind is not (FileKind.Agent or FileKind.Custom);
+        var isTuning = TuningKey.Find($"agent.{key}") is not null;
+        return isTuning ? kind is FileKind.Agent or FileKind.Unit : kind != FileKind.Custom;
+    }
 
     public static bool ComesFromTemplate(ChangedFile file) =>
         file.Kind is not (FileKind.Agent or FileKind.Custom or FileKind.Installation or FileKind.PoolPorts);
@@ -46,13 +41,14 @@ internal static class FileCauses
         if (!host.IsManaged)
             return [];
         // Several files of a pool have a hash of all its settings.
-        var others = files.Where(file => !HasKey(host.Pool is null ? file.Kind : FileKind.Installation)).ToList();
+        var others = files.Where(file => !keys.Any(key => Explains(key.KeyPath, file))).ToList();
         // install.conf and setup.sh list the other files, so they need their own cause only if they change alone.
         if (files.Any(file => file.Kind != FileKind.Installation))
             others.RemoveAll(file => file.Kind == FileKind.Installation);
         return others;
 
-        bool HasKey(FileKind kind) => keys.Any(key => CanChange(key.KeyPath, kind));
+        bool Explains(KeyPath key, ChangedFile file) =>
+            host.Pool is null ? CanChange(key, file.Kind, file.Keys) : CanChangeFiles(key);
     }
 
     /// <summary>Finds the files of hosts that differ, although no key of any host or object says why.</summary>

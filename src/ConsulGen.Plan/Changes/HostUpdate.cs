@@ -100,9 +100,10 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
             return HostUpdate.Restart;
         if (key.Class == ChangeClass.Reload || key.HoldsSecret)
             return HostUpdate.Reload;
-        if (withFiles || !FileCauses.CanChange(key.KeyPath, FileKind.Installation))
+        if (withFiles || !FileCauses.CanChangeFiles(key.KeyPath))
             return HostUpdate.None;
-        return FileCauses.CanChange(key.KeyPath, FileKind.Agent) ? HostUpdate.Reload : HostUpdate.Files;
+        var isInConfiguration = FileCauses.CanChange(key.KeyPath, FileKind.Agent, FileKeys.OfConfiguration);
+        return isInConfiguration ? HostUpdate.Reload : HostUpdate.Files;
     }
 
     /// <summary>

@@ -119,7 +119,7 @@ internal static class FileDifference
     private static bool CanChange(Difference key, HostFile file) =>
         file.Kind == FileKind.Custom
             ? key.Name == "files." + file.Path
-            : FileCauses.CanChange(new KeyPath(key.Name), file.Kind);
+            : FileCauses.CanChange(new KeyPath(key.Name), file.Kind, file.Keys);
 
     private static string DescribeAccess(HostFile file) => $"mode {file.Mode} {file.Owner}:{file.Group}";
 
@@ -133,9 +133,8 @@ internal static class FileDifference
         var privateFiles = host.CustomFiles.Concat(other?.CustomFiles ?? []).Where(file => file.IsPrivate);
         var paths = ofApps.Select(own => own.File.Path).Concat(privateFiles.Select(own => own.Path));
         var hidden = paths.Select(host.ResolveLinks).ToHashSet();
-        return BundleBuilder
-            .PlacedFiles(host, topology)
-            .Select(file => hidden.Contains(file.Path) ? file with { Content = new Content("") } : file)
+        return new HostPart(host, topology)
+            .Placed.Select(file => hidden.Contains(file.Path) ? file with { Content = new Content("") } : file)
             .ToDictionary(file => file.Path);
     }
 

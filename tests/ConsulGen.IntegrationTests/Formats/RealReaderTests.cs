@@ -111,7 +111,7 @@ public sealed class RealReaderTests : IDisposable
         static IEnumerable<string>? ReadCommand(string text)
         {
             var findings = new FindingBag();
-            var unit = UnitReader.Read(new SourceText("a.service", text), [], null, _ => null, findings);
+            var unit = UnitReader.Read([new(new SourceText("a.service", text))], null, _ => null, findings);
             if (unit is null || findings.Findings.Any(f => Regex.IsMatch(f.Message, "^systemd refuses")))
                 return null;
             return UnitReader.SplitWords(unit.Directives.Last(l => l.Setting?.Key == "ExecStart").Setting!.Value.Value);

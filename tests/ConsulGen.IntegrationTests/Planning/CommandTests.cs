@@ -79,7 +79,7 @@ public sealed class CommandTests
                 Assert.True(
                     BundleBuilder
                         .FilesOf(old[host.BundlePath], plan.Change.Old)
-                        .SequenceEqual(BundleBuilder.FilesOf(host, plan.Change.New)),
+                        .SequenceEqual(new HostPart(host, plan.Change.New).Files),
                     $"The files of {host.Name} differ:\n{newText}"
                 );
             }

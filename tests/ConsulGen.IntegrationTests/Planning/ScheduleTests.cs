@@ -54,8 +54,8 @@ public class ScheduleTests
             {
                 if (agent is not { Old: { } old, New: { } next, Update: < HostUpdate.Replace })
                     continue;
-                var oldFiles = BundleBuilder.FilesOf(old, plan.Change.Old);
-                var filesDiffer = !oldFiles.SequenceEqual(BundleBuilder.FilesOf(next, plan.Change.New));
+                var oldFiles = new HostPart(old, plan.Change.Old).Files;
+                var filesDiffer = !oldFiles.SequenceEqual(new HostPart(next, plan.Change.New).Files);
                 Assert.Equal(filesDiffer, agent.Update != HostUpdate.None);
                 var isOrdered = orderedHosts.Exists(host => ReferenceEquals(host, next));
                 Assert.True(filesDiffer == isOrdered, $"seed {seed}: {agent.Name} has the update {agent.Update}");

@@ -34,8 +34,8 @@ public class CacheTests
             Assert.Equal($"{PlanJson.Create(Planner.CreatePlan(plainOld, plainNext)!)}", $"{PlanJson.Create(plan)}");
             foreach (var agent in plan.Change.Agents.Where(agent => agent is { Old: not null, New: not null }))
             {
-                var oldFiles = BundleBuilder.FilesOf(agent.Old!, plainOld.Topology);
-                var differs = !oldFiles.SequenceEqual(BundleBuilder.FilesOf(agent.New!, plainNext.Topology));
+                var oldFiles = new HostPart(agent.Old!, plainOld.Topology).Files;
+                var differs = !oldFiles.SequenceEqual(new HostPart(agent.New!, plainNext.Topology).Files);
                 Assert.True(differs == !agent.Files.IsEmpty, $"seed {seed}, {agent.Agent.Name}:\n{fleet}");
                 changed += differs ? 1 : 0;
                 skipped += HostEffects.HaveSameInputs(agent.Old!, old.Topology, agent.New!, next.Topology) ? 1 : 0;

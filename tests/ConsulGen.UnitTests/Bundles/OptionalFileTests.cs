@@ -17,7 +17,7 @@ public sealed class OptionalFileTests
 
         """;
 
-    public static TheoryData<string> Optional => [.. TemplateSet.Names.Where(n => OptionalTemplates.Find(n) != 0)];
+    public static TheoryData<string> Optional => [.. LeftOutFiles.OptionalTemplates];
 
     [Theory]
     [MemberData(nameof(Optional))]

@@ -36,7 +36,7 @@ public partial class SingularTests
         Assert.False(compilation.HasErrors, string.Join('\n', compilation.Findings.Select(Inputs.Show)));
         foreach (
             var file in BundleBuilder
-                .ClusterFiles(compilation.Topology)
+                .ListClusterFiles(compilation.Topology)
                 .Where(f => f.Path.EndsWith(".md", StringComparison.Ordinal))
         )
             Assert.DoesNotMatch(Slip(), file.Text);

@@ -33,6 +33,6 @@ public class FileEffectTests
     {
         const string Hosts = "datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }";
         var topology = Inputs.Compile($"{keys}\n{Hosts}").Topology;
-        return BundleBuilder.PlacedFiles(topology.Agents.Single(), topology).ToDictionary(f => f.Path);
+        return new HostPart(topology.Agents.Single(), topology).Placed.ToDictionary(f => f.Path);
     }
 }

@@ -21,6 +21,10 @@ public sealed class UnusedSettingTests
     [InlineData("acl: true", "apps: { shop: { user: shop, policy: 'operator = \"read\"' } }", false)]
     [InlineData("prometheus: { ca_file: /etc/ca.pem, scrape_agents: true }\ntls: true", "", false)]
     [InlineData("deploy: { api: 'http://10.0.0.1:8500', allow_http: true }", "", false)]
+    [InlineData("vars: { x: { https: 8501 } }\nprometheus: { ca_file: /c }", "agent: { ports: '${vars.x}' }", false)]
+    [InlineData("vars: { x: supervisor }", "consul: { service_manager: '${vars.x}' }, systemd: { A: {} }", true)]
+    [InlineData("vars: { x: { service_manager: supervisor, sandbox: true } }", "consul: '${vars.x}'", true)]
+    [InlineData(Supervised + "vars: { x: null }", "systemd: '${vars.x}'", false)]
     public void a_setting_is_reported_only_if_nothing_uses_it(string top, string client, bool isReported) =>
         Assert.Equal(isReported, Inputs.Findings(Create(top, client)).Any(f => f.Rule == UnusedSettings.Rule));
 

@@ -89,6 +89,50 @@ public sealed class MovedValueTests
         }
     }
 
+    public static TheoryData<string> Rules => [.. RuleCatalog.All.Keys];
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public void the_bad_example_of_a_rule_gets_the_same_rules_from_a_variable(string rule)
+    {
+        var page = RulePage.Of(rule);
+        var root = page.IsAboutAgentFiles ? null : YamlReader.Read(new SourceText("x.yml", page.Bad), new FindingBag());
+        // Other examples are about the syntax or about placeholders. And a variable's type is converted.
+        if (root is null || root["vars"] is not null || rule is "undefined-placeholder" or "wrong-type")
+            return;
+        var expected = ListRules(Format(root));
+        var lines = page.Compile(page.Bad).Findings.Select(finding => finding.Span.Line).ToHashSet();
+        var differences =
+            from slot in ListSlots(root, [])
+            where ListValues(slot.Node, slot.Path, slot.IsItem).Any(inner => lines.Contains(inner.Node.Span.Line))
+            // A variable is never run as Liquid.
+            where !(slot.Path.Contains("files") && Format(slot.Node).Contains("{{", StringComparison.Ordinal))
+            let moved = Move(root, slot, Target.Vars)
+            where moved is not null
+            let actual = ListRules(moved.Value.Yaml)
+            where actual != expected
+            select $"{string.Join('.', slot.Path)} = {Format(slot.Node)}: {actual} instead of {expected}";
+        Assert.False(differences.Any(), string.Join('\n', differences));
+
+        string ListRules(string yaml) =>
+            string.Join(' ', page.Compile(yaml + "\n").Findings.Select(f => f.Rule).Distinct().Order());
+    }
+
+    [Fact]
+    public void each_version_from_a_variable_is_checked()
+    {
+        const string Yaml = """
+            consul: { version: "${vars.release}" }
+            vars: { release: 2.1.1 }
+            datacenters:
+              dc1:
+                servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+                clients: { hosts: { c1: { address: 10.0.1.1, vars: { release: 1.20.6 } } } }
+            """;
+        var finding = Assert.Single(Inputs.CompileWithAge(Yaml).Findings, f => f.Rule == "unmaintained-release");
+        Assert.Contains("1.20", finding.Message, StringComparison.Ordinal);
+    }
+
     /// <summary>The rules that report, and the files if there is no error.</summary>
     private static List<string> Describe(string yaml, string hosts)
     {
@@ -145,8 +189,12 @@ public sealed class MovedValueTests
         level.Entries.SelectMany(entry =>
             entry.Key.Text switch
             {
+                // The objects in `acl` belong to the cluster, and not to a level.
+                "acl" when entry.Value is YamlMapping acl && Inventory.AclObjectKeys.Any(key => acl[key] is not null) =>
+                    [],
                 var key when LevelKey.Find(key) is not null => ListValues(entry.Value, path.Add(key), isItem: false),
-                not "secrets" when entry.Value is YamlMapping inner => ListSlots(inner, path.Add(entry.Key.Text)),
+                "secrets" or "prometheus" or "external_services" or "hosts_from" => [],
+                var key when entry.Value is YamlMapping inner => ListSlots(inner, path.Add(key)),
                 _ => [],
             }
         );
@@ -196,7 +244,7 @@ public sealed class MovedValueTests
                 $"{{ {string.Join(", ", map.Entries.Select(e => $"{Format(e.Key)}: {Format(e.Value)}"))} }}",
             YamlSequence list => $"[{string.Join(", ", list.Items.Select(Format))}]",
             YamlScalar { Plain: true, Text: "true" or "false" or "null" } word => word.Text,
-            YamlScalar { Plain: true } number when number.Text.All(char.IsAsciiDigit) => number.Text,
+            YamlScalar { Plain: true, Text: [_, ..] text } when text.TrimStart('-').All(char.IsAsciiDigit) => text,
             _ => JsonValue.Create(((YamlScalar)node).Text).ToJsonString(),
         };
 

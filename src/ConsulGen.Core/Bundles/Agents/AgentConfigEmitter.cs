@@ -11,6 +11,17 @@ internal sealed class AgentConfigEmitter : IAgentEmitter
 {
     public FileKind Kind => FileKind.Agent;
 
+    public ImmutableArray<string> Keys { get; } = ["services"];
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (host is Agent { Install: var install })
+            yield return new(
+                install.Unit,
+                $"The Consul agent. It runs as the user `{install.User}`, which is created if it is missing."
+            );
+    }
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         var config = SecretSplit.WithoutSecrets(agent.Config);

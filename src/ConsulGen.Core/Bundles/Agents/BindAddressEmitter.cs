@@ -9,7 +9,31 @@ internal sealed class BindAddressEmitter : IAgentEmitter
 {
     private const string Service = "Service";
 
+    /// <summary>What the built-in unit runs beside the agent. None of them reads the variable.</summary>
+    private static readonly string[] OwnPrograms = ["curl", "kill", "test"];
+
     public FileKind Kind => FileKind.Unit;
+
+    public ImmutableArray<string> Keys { get; } = ["environment", "services", "systemd"];
+
+    public IEnumerable<OptionalFile> OptionalFiles =>
+        [
+            new(
+                RaftReplay.Templates,
+                host => host is Agent agent && RaftReplay.CanUseSocket(agent),
+                "a starting server can lose configuration entries, because of a bug in Consul"
+            ),
+        ];
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (host is Agent agent && RaftReplay.CanUseSocket(agent))
+            yield return new(
+                host.Unit + RaftReplay.UnitSuffix,
+                "A Unix socket that works around a bug of Consul, with which a starting server can lose configuration "
+                    + $"entries. Only `{agent.Install.User}` and root can use it."
+            );
+    }
 
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
@@ -61,10 +85,12 @@ internal sealed class BindAddressEmitter : IAgentEmitter
         {
             (_, "") or ("ExecStart" or "ExecPaths" or "ExecSearchPath", _) => false,
             ("EnvironmentFile" or "UnsetEnvironment", _) => true,
-            (['E', 'x', 'e', 'c', ..], var command) =>
-                command.Split(' ')[0].Split('/')[^1] is not ("curl" or "kill" or "test"),
+            var (key, command) when key.StartsWith("Exec", StringComparison.Ordinal) =>
+                !OwnPrograms.Contains(GetProgramName(command)),
             _ => false,
         };
+
+    private static string GetProgramName(string command) => command.Split(' ')[0].Split('/')[^1];
 }
 
 internal sealed class BindAddressModel(Agent agent) : ITemplateModel

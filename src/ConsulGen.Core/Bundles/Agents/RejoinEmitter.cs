@@ -11,7 +11,25 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class RejoinEmitter : IAgentEmitter
 {
-    public FileKind Kind => FileKind.Rejoin;
+    public ImmutableArray<string> Keys { get; } = ["rejoin"];
+
+    public IEnumerable<OptionalFile> OptionalFiles =>
+        [
+            new(
+                Agent.RejoinTemplates,
+                host => host is Agent { HasRejoinUnit: true },
+                "a client that has lost all servers doesn't join again by itself"
+            ),
+        ];
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (host is Agent { HasRejoinUnit: true })
+            yield return new(
+                $"{host.Unit}-rejoin",
+                "Runs as root. It restarts the agent when that has lost all servers."
+            );
+    }
 
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {

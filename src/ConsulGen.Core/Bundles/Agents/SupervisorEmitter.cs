@@ -9,6 +9,8 @@ internal sealed class SupervisorEmitter : IAgentEmitter
 {
     public FileKind Kind => FileKind.Unit;
 
+    public ImmutableArray<string> Keys { get; } = ["apps", "backup", "environment", "services", "supervisor"];
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (agent.Install is not { Supervisor: true } install)

@@ -13,6 +13,8 @@ internal sealed class SystemdEmitter : IAgentEmitter
 {
     public FileKind Kind => FileKind.Unit;
 
+    public ImmutableArray<string> Keys { get; } = ["apps", "backup", "environment", "services", "systemd"];
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates) =>
         agent.Install.Systemd ? [templates.RenderOnce(UnitInputs.FromAgent(agent, templates))] : [];
 }

@@ -9,6 +9,8 @@ internal sealed class AppEmitter : IHostEmitter
 {
     public FileKind Kind => FileKind.App;
 
+    public ImmutableArray<string> Keys { get; } = ["apps", "services"];
+
     public IEnumerable<HostFile> Emit(Host host, Topology topology) =>
         host is Agent agent ? AppFile.ListFor(agent, topology).Select(f => f.File) : [];
 }

@@ -11,7 +11,13 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class BackupEmitter : IAgentEmitter
 {
-    public FileKind Kind => FileKind.Backup;
+    public ImmutableArray<string> Keys { get; } = ["backup"];
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (host is Agent { ActiveBackup: not null })
+            yield return new($"{host.Unit}-backup", "Saves snapshots on a schedule, while its server is the leader.");
+    }
 
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {

@@ -11,6 +11,12 @@ internal sealed class CustomFileEmitter : IHostEmitter
 {
     public FileKind Kind => FileKind.Custom;
 
+    public ImmutableArray<string> Keys { get; } = ["files", Site.Key];
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology) =>
+        from custom in topology.GetCustomFiles(host)
+        select new ReadmeLine(custom.File.Path, "A file from `files` in the inventory.");
+
     public IEnumerable<HostFile> Emit(Host host, Topology topology)
     {
         foreach (var custom in topology.GetCustomFiles(host))

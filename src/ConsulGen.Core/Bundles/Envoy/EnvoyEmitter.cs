@@ -8,7 +8,13 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Writes a systemd unit for each of an agent's <see cref="EnvoyProxies"/>.</summary>
 internal sealed class EnvoyEmitter : IAgentEmitter
 {
-    public FileKind Kind => FileKind.Envoy;
+    public ImmutableArray<string> Keys { get; } = ["apps", "services"];
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (host is Agent agent && HostRequirements.RunsEnvoy(agent))
+            yield return new($"{host.Unit}-envoy-*", "An Envoy for each sidecar and gateway.");
+    }
 
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates) =>
         from app in agent.Apps

@@ -11,10 +11,35 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class FirewallEmitter : IHostEmitter
 {
+    private const string Watcher = "nftables-watch.service";
+
     /// <summary>firewalld's limit, because it creates chains with this name.</summary>
     private const int LongestPolicyName = 17;
 
     public FileKind Kind => FileKind.Firewall;
+
+    public ImmutableArray<string> Keys { get; } = ["firewall"];
+
+    public IEnumerable<OptionalFile> OptionalFiles =>
+        [
+            new(
+                ["firewall-check.conf"],
+                host => host is { Firewall: not null } and not Agent { Install.Systemd: false },
+                "the ports are open to everyone if the firewall starts late or fails"
+            ),
+            new(["nftables-drop-in.conf"], HasNftables, "each reload of nftables removes the rules for Consul's ports"),
+            new([Watcher], HasNftables, "Consul's ports stay open after another tool has flushed all rules"),
+        ];
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (host.Firewall is not null)
+            yield return new(ExtraUnit.ForFirewall(host).Name, "Loads the firewall rules for Consul's ports.");
+        if (HasNftables(host) && host.Keeps(Watcher))
+            yield return new(ExtraUnit.ForFirewallWatcher(host).Name, "Restores the firewall rules after a flush.");
+    }
+
+    private static bool HasNftables(Host host) => host.Firewall?.Tool == FirewallTool.Nftables;
 
     public IEnumerable<HostFile> Emit(Host host, Topology topology)
     {
@@ -36,7 +61,7 @@ internal sealed class FirewallEmitter : IHostEmitter
             Describe(host).RulesFile,
             unit.Script,
             IsShared: protectedUnit == BalancerSoftware.Nginx.Unit,
-            HasWatcher: host.Keeps(OptionalFiles.NftablesWatch)
+            HasWatcher: host.Keeps(Watcher)
         );
         var rules = FirewallRules.FromHosts(hosts, topology);
         var text = templates.RenderOnce(rules with { Hosts = NameHostsFor(rules.Template) });
@@ -45,7 +70,7 @@ internal sealed class FirewallEmitter : IHostEmitter
             ExtraUnit = ExtraUnit.ForFirewall(host),
         };
         yield return Render(unit.UnitFile, tool.ToString().ToLowerInvariant() + ".service");
-        if (tool == FirewallTool.Nftables && host.Keeps(OptionalFiles.NftablesDropIn))
+        if (tool == FirewallTool.Nftables && host.Keeps("nftables-drop-in.conf"))
             yield return Render($"{unit.UnitDir}/nftables.service.d/{unit.Unit}.conf", "nftables-drop-in.conf");
         if (tool == FirewallTool.Nftables && model.HasWatcher)
         {
@@ -61,7 +86,7 @@ internal sealed class FirewallEmitter : IHostEmitter
             yield return new HostFile(unit.Script!, script, "0755");
         }
 
-        if (host is not Agent { Install.Systemd: false } && host.Keeps(OptionalFiles.FirewallCheck))
+        if (host is not Agent { Install.Systemd: false } && host.Keeps("firewall-check.conf"))
         {
             var path = $"{unit.UnitDir}/{protectedUnit}.service.d/consulgen-firewall.conf";
             yield return Render(path, "firewall-check.conf");

@@ -11,10 +11,24 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class HaproxyEmitter : ILoadBalancerEmitter
 {
+    private const string HashWarning =
+        " Give all load balancers the same version: 3.0.11 of Debian 13 sends most callers to another agent than 2.6 "
+        + "and 3.2 do, and their heartbeats then fail.";
+
     /// <summary>In a subdirectory, because the team's instance can load each file of /etc/haproxy.</summary>
     private const string ConfigFile = "/etc/haproxy/consul/haproxy.cfg";
 
     public BalancerSoftware Software => BalancerSoftware.Haproxy;
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (host is LoadBalancer balancer && balancer.Kind == Software)
+            yield return new(
+                Software.Unit,
+                "An own instance of HAProxy. It forwards connections to the agents."
+                    + (balancer.Listeners.Any(balancer.PinsCallers) ? HashWarning : "")
+            );
+    }
 
     public IEnumerable<HostFile> Emit(ImmutableArray<LoadBalancer> balancers, TemplateSet templates)
     {

@@ -11,6 +11,9 @@ public sealed record ChangedFile(string Path, FileKind Kind, FileEffect Effect)
 {
     public bool IsRemoved { get; init; }
 
+    /// <inheritdoc cref="HostFile.Keys"/>
+    public ImmutableArray<string> Keys { get; init; } = [];
+
     /// <summary>Its path on this host's machine. Null for a file that only describes the host.</summary>
     public string? FindPathOn(Host host)
     {
@@ -31,7 +34,7 @@ public static class HostEffects
     /// directory, and gets the files that ConsulGen would put on it.
     /// </summary>
     public static Dictionary<string, HostFile> ListFiles(Host host, Topology topology) =>
-        new HostPart(host, topology).List(isForReview: false).ToDictionary(file => file.Path);
+        new HostPart(host, topology).List().ToDictionary(file => file.Path);
 
     /// <summary>
     /// The files that differ, in ordinal order of paths. <c>install.conf</c> and <c>setup.sh</c> describe the others,
@@ -59,7 +62,7 @@ public static class HostEffects
     /// <param name="path">The path on the host, or a name in the host's directory of the bundle.</param>
     public static FileEffect CompareTexts(Host host, Topology topology, string path, string old, string next)
     {
-        var file = BundleBuilder.PlacedFiles(host, topology).Find(file => file.Path == path);
+        var file = new HostPart(host, topology).Placed.Find(file => file.Path == path);
         if (file?.Directives is not null)
             return HostFile.FindEffect(ReadUnit(old), ReadUnit(next));
         if (host is not Agent agent || !IsConfiguration(agent, path))
@@ -89,10 +92,10 @@ public static class HostEffects
     internal static ImmutableArray<ChangedFile> RenderAndCompare(Host old, Topology before, Host next, Topology after)
     {
         var (oldPart, newPart) = (new HostPart(old, before), new HostPart(next, after));
-        var changed = Compare(oldPart.ListContent(isForReview: false), newPart.ListContent(isForReview: false));
+        var changed = Compare(oldPart.ListContent(), newPart.ListContent());
         if (changed.Count == 0)
-            changed = Compare(oldPart.ListDescriptions(false), newPart.ListDescriptions(false));
-        var hasNewHash = changed.Exists(f => f.Kind == FileKind.Agent) && ChangesRestartHash(old, before, next, after);
+            changed = Compare(oldPart.ListDescriptions(), newPart.ListDescriptions());
+        var hasNewHash = changed.Exists(f => f.Kind == FileKind.Agent) && ChangesRestartHash(oldPart, newPart);
         return [.. changed.Select(file => Restarts(file) ? file with { Effect = FileEffect.Restart } : file)];
 
         bool Restarts(ChangedFile file) =>
@@ -105,16 +108,18 @@ public static class HostEffects
         var changed = new List<ChangedFile>();
         foreach (var file in next)
             if (!oldFiles.Remove(file.Path, out var former) || former != file)
-                changed.Add(new ChangedFile(file.Path, file.Kind, HostFile.FindEffect(former, file)));
+                changed.Add(Describe(file, HostFile.FindEffect(former, file)));
         foreach (var file in oldFiles.Values)
-            changed.Add(new ChangedFile(file.Path, file.Kind, HostFile.FindEffect(file, null)) { IsRemoved = true });
+            changed.Add(Describe(file, HostFile.FindEffect(file, null)) with { IsRemoved = true });
         changed.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
         return changed;
+
+        static ChangedFile Describe(HostFile file, FileEffect effect) =>
+            new(file.Path, file.Kind, effect) { Keys = file.Keys };
     }
 
-    private static bool ChangesRestartHash(Host old, Topology before, Host next, Topology after) =>
-        BundleBuilder.InlinePlaintextSecrets(old, before) is Agent oldAgent
-        && BundleBuilder.InlinePlaintextSecrets(next, after) is Agent newAgent
+    private static bool ChangesRestartHash(HostPart old, HostPart next) =>
+        (old.Revealed, next.Revealed) is (Agent oldAgent, Agent newAgent)
         && RestartHash.Compute(oldAgent) != RestartHash.Compute(newAgent);
 
     private static bool IsConfiguration(Agent agent, string path)

@@ -76,7 +76,7 @@ public sealed class HostExport(Topology topology, BundleFile installScript)
 
     private IEnumerable<BundleFile> ListPublicFiles(Host host)
     {
-        foreach (var file in BundleBuilder.FilesOf(host, topology))
+        foreach (var file in new HostPart(host, topology).Files)
         {
             var path = file.Path[(host.BundlePath.Length + 1)..];
             // With this line, install.sh also notices a copy that lacks export.conf.

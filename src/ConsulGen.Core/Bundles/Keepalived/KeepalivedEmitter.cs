@@ -12,6 +12,12 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class KeepalivedEmitter : IHostEmitter
 {
+    private const string SysctlTemplate = "keepalived-sysctl.conf";
+
+    private const string SysctlPurpose =
+        " Its file in `/etc/sysctl.d` lets programs **on the whole machine** listen on addresses that the machine "
+        + "doesn't have.";
+
     /// <summary>In a subdirectory, because the team's configuration can include each file of /etc/keepalived.</summary>
     public const string ConfigFile = "/etc/keepalived/consul/keepalived.conf";
 
@@ -21,7 +27,26 @@ internal sealed class KeepalivedEmitter : IHostEmitter
     /// <summary>What a failed check subtracts from the priority.</summary>
     private const int Penalty = 100;
 
-    public FileKind Kind => FileKind.Keepalived;
+    public ImmutableArray<string> Keys { get; } = ["secrets", "shares_vip_with"];
+
+    public IEnumerable<OptionalFile> OptionalFiles =>
+        [
+            new(
+                [SysctlTemplate],
+                host => host is LoadBalancer { Vip: not null },
+                "a proxy can't listen on the `vip` while another machine has it"
+            ),
+        ];
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (host is LoadBalancer { Vip: not null })
+            yield return new(
+                ExtraUnit.Keepalived.Name,
+                "An own instance of keepalived. It moves the shared address to a load balancer that works."
+                    + (host.Keeps(SysctlTemplate) ? SysctlPurpose : "")
+            );
+    }
 
     public IEnumerable<HostFile> Emit(Host host, Topology topology)
     {
@@ -50,7 +75,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
                 ExtraUnit = ExtraUnit.Keepalived,
             },
         ];
-        if (!host.Keeps(OptionalFiles.KeepalivedSysctl))
+        if (!host.Keeps(SysctlTemplate))
             return files;
         var sysctl = templates.Render("keepalived-sysctl.conf", Escapes.Word, script);
         return [.. files, new("/etc/sysctl.d/60-consul-vip.conf", sysctl) { ExtraUnit = ExtraUnit.Sysctl }];

@@ -18,7 +18,17 @@ internal sealed class DnsForwardEmitter : IAgentEmitter
     /// </summary>
     private const int LongestLink = 14;
 
-    public FileKind Kind => FileKind.DnsForward;
+    public ImmutableArray<string> Keys { get; } = ["dns_forward"];
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (host is Agent { Resolver: { } resolver })
+            yield return new(
+                resolver == DnsResolver.SystemdResolved ? $"{host.Unit}-dns" : resolver.ToWord(),
+                $"Makes {resolver.ToWord()} send the queries for Consul's domain to the agent, "
+                    + $"**for the whole machine**.{DescribeTuning(resolver)}"
+            );
+    }
 
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
@@ -47,6 +57,17 @@ internal sealed class DnsForwardEmitter : IAgentEmitter
         var text = templates.Render(template, isUnit ? Systemd.Argument : Escapes.Word, model);
         return [new HostFile(path, text) { ExtraUnit = reader }];
     }
+
+    /// <summary>Settings that affect all zones, so that the team must decide (tried with unbound 1.26).</summary>
+    private static string DescribeTuning(DnsResolver resolver) =>
+        resolver switch
+        {
+            DnsResolver.Unbound => " Since Debian 13, it cuts long answers, and gives up early on a paused agent. To "
+                + "prevent that for all zones, set `max-udp-size: 4096` and `infra-cache-min-rtt: 400` yourself.",
+            DnsResolver.Dnsmasq => " If a caller such as HAProxy needs long answers over UDP, set "
+                + "`edns-packet-max=4096` yourself. That affects all zones.",
+            _ => "",
+        };
 }
 
 /// <param name="Unit">The agent's service.</param>

@@ -33,6 +33,32 @@ internal sealed class NginxEmitter : ILoadBalancerEmitter
 
     public BalancerSoftware Software => BalancerSoftware.Nginx;
 
+    public ImmutableArray<string> Keys { get; } = ["nginx"];
+
+    public IEnumerable<OptionalFile> OptionalFiles =>
+        [
+            new(["nginx-drop-in.conf"], IsNginx, "nginx stays down if it starts before the machine has its address"),
+            new(["nginx-sysctl.conf"], IsNginx),
+        ];
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (IsNginx(host) && host is LoadBalancer { Listeners.IsEmpty: false })
+            yield return new(
+                Software.Unit,
+                "Forwards connections to the agents, beside its other sites. A deployment only reloads it. A drop-in "
+                    + "makes systemd restart it after a failure."
+            );
+        if (IsNginx(host) && host.Keeps("nginx-sysctl.conf"))
+            yield return new(
+                SysctlFile,
+                "Shortens TCP keepalive from 2 hours to 30 seconds **for the whole machine**, so that nginx notices a "
+                    + "server that has lost its power. nginx can't set that time for its own connections."
+            );
+    }
+
+    private bool IsNginx(Host host) => host is LoadBalancer balancer && balancer.Kind == Software;
+
     public IEnumerable<HostFile> Emit(ImmutableArray<LoadBalancer> balancers, TemplateSet templates)
     {
         // Skip listeners without a backend, because nginx rejects an empty upstream. The rule listener-without-backend
@@ -54,9 +80,9 @@ internal sealed class NginxEmitter : ILoadBalancerEmitter
             files.Add(new(IncludeFile(balancers[0]), Render("nginx-include.conf")) { Effect = FileEffect.Reload });
         }
 
-        if (balancers[0].Keeps(OptionalFiles.NginxDropIn))
+        if (balancers[0].Keeps("nginx-drop-in.conf"))
             files.Add(new(DropInFile, Render("nginx-drop-in.conf")));
-        if (balancers[0].Keeps(OptionalFiles.NginxSysctl))
+        if (balancers[0].Keeps("nginx-sysctl.conf"))
             files.Add(new(SysctlFile, Render("nginx-sysctl.conf")) { ExtraUnit = ExtraUnit.Sysctl });
         return files;
 

@@ -9,6 +9,27 @@ internal sealed class SiteEmitter : IHostEmitter
 {
     public FileKind Kind => FileKind.Site;
 
+    public ImmutableArray<string> Keys { get; } = [Site.Key];
+
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (host.Site is { } site)
+            yield return new("nginx", DescribeSite(host, site));
+        if (host.IsRedHat && (host is LoadBalancer || host.Site is not null))
+            yield return new(
+                "SELinux",
+                "If it is on, its policy lets the proxy connect anywhere, **on the whole machine**."
+            );
+    }
+
+    private static string DescribeSite(Host host, Site site)
+    {
+        var text = $"Serves Consul at {Markdown.Code(site.ListUrls(host).First())}, beside its other sites.";
+        var installed = host.CustomFiles.Select(file => file.Path);
+        var paths = site.TeamFiles.Select(file => file.Path).Except(installed).ToList();
+        return paths.Count == 0 ? text : $"{text} You provide {string.Join(", ", paths.Select(Markdown.Code))}.";
+    }
+
     public IEnumerable<HostFile> Emit(Host host, Topology topology)
     {
         if (host.Site is not { } site || SiteUpstream.Find(host) is not { } upstream)

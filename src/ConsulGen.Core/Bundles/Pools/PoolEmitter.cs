@@ -9,6 +9,15 @@ internal sealed class PoolEmitter : IAgentEmitter
 {
     public FileKind Kind => FileKind.Pool;
 
+    public IEnumerable<ReadmeLine> Describe(Host host, Topology topology)
+    {
+        if (host.Pool is not null)
+            yield return new(
+                $"{host.Unit}-boot",
+                "Runs as root at boot. It fetches the secrets, and starts the agent."
+            );
+    }
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (agent.Pool is null)

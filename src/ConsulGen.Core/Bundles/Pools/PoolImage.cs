@@ -17,13 +17,14 @@ public sealed class PoolImage
     private readonly Topology _topology;
     private readonly List<HostFile> _files = [];
 
-    public PoolImage(Agent agent, Topology topology)
+    /// <param name="part">That of a pool.</param>
+    public PoolImage(HostPart part, Topology topology)
     {
-        _agent = (Agent)BundleBuilder.InlinePlaintextSecrets(agent, topology);
-        _pool = agent.Pool!;
+        _agent = (Agent)part.Revealed;
+        _pool = _agent.Pool!;
         _topology = topology;
         var templates = new List<Value>();
-        foreach (var (file, secrets) in ListFiles())
+        foreach (var (file, secrets) in ListFiles(part.Placed))
         {
             // A file with another owner, a secret or a stand-in becomes a template, which the machine completes at
             // boot.
@@ -103,13 +104,13 @@ public sealed class PoolImage
     }
 
     /// <summary>Each file with the names of its secrets, by the text that stands for them.</summary>
-    private IEnumerable<(HostFile File, MapValue Secrets)> ListFiles()
+    private IEnumerable<(HostFile File, MapValue Secrets)> ListFiles(List<HostFile> placed)
     {
         var apps = AppFile
             .ListFor(_agent, _topology)
             .Where(f => f.File.Content.Text.Contains(App.TokenMark, StringComparison.Ordinal))
             .ToDictionary(f => f.File.Path, f => MapValue.InOrder((App.TokenMark, Text(f.App.SecretName))));
-        foreach (var file in BundleBuilder.PlacedFiles(_agent, _topology))
+        foreach (var file in placed)
             yield return (file, apps.GetValueOrDefault(file.Path) ?? MapValue.Empty);
         if (SecretsTemplate.Render(_agent) is { } content)
             yield return (

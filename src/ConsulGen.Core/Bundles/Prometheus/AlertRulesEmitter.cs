@@ -33,10 +33,10 @@ internal sealed class AlertRulesEmitter : ITopologyEmitter
             );
     }
 
-    /// <summary>The bundle's alerts. It ignores problems of a team's template, which the build reports.</summary>
+    /// <summary>The bundle's alerts. Empty if a team's template has a problem.</summary>
     public static List<Alert> ListAlerts(Topology topology)
     {
-        var templates = topology.Templates.ReportingTo(new FindingBag());
+        var templates = topology.Templates;
         return ReadAlerts(templates.Render(Template, Escapes.Yaml, new AlertsModel(topology)), templates);
     }
 

@@ -10,6 +10,9 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 public sealed class PrometheusEmitter : ITopologyEmitter
 {
+    /// <summary>They have a target for each host, so a topology keeps them.</summary>
+    private static readonly Derived<ScrapeConfig[]> OwnJobs = new(t => ListOwnJobs(t, t.Monitoring!));
+
     private static readonly string[] CredentialKeys = ["ca_file", "cert_file", "credentials_file", "key_file"];
 
     /// <summary>
@@ -68,23 +71,20 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             ? []
             : topology.Datacenters.SelectMany(d => Discoveries(d, topology)).ToList();
         var ofServices = monitoring.Jobs.Select(job => ServiceJob(job, asked, topology));
-        return [.. ListOwnJobs(topology, monitoring), .. ofServices];
+        return [.. OwnJobs.For(topology), .. ofServices];
     }
 
     /// <summary>The names of the jobs that the inventory doesn't define, and the values of their label.</summary>
     public static IEnumerable<string> ListOwnJobNames(Topology topology, Monitoring monitoring) =>
-        ListOwnJobs(topology, monitoring).SelectMany(job => new[] { job.Name, job.JobLabel });
+        OwnJobs.For(topology).SelectMany(job => new[] { job.Name, job.JobLabel });
 
-    /// <summary>They have a target for each host, so a topology keeps them.</summary>
     private static ScrapeConfig[] ListOwnJobs(Topology topology, Monitoring monitoring) =>
-        topology.GetOrCreate<ScrapeConfig[]>(_ =>
-            [
-                .. AgentJobs(topology, monitoring),
-                .. topology.Pools.Where(monitoring.Scrapes).SelectMany(p => PoolJob(p, topology, monitoring)),
-                .. ProbeJobs(topology, monitoring),
-                .. BackupJob(topology, monitoring),
-            ]
-        );
+        [
+            .. AgentJobs(topology, monitoring),
+            .. topology.Pools.Where(monitoring.Scrapes).SelectMany(p => PoolJob(p, topology, monitoring)),
+            .. ProbeJobs(topology, monitoring),
+            .. BackupJob(topology, monitoring),
+        ];
 
     private static BundleFile Write(string name, List<(string, Value)> document, string purpose) =>
         new(

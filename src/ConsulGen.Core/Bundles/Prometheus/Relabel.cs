@@ -10,6 +10,8 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal static class Relabel
 {
+    private static readonly Derived<List<ServiceInstance>> RenamedSidecars = new(ListRenamedSidecars);
+
     private const string Service = TargetLabels.Prefix + "service";
 
     private const string SidecarSuffix = "-sidecar-proxy";
@@ -30,22 +32,20 @@ internal static class Relabel
 
         // Sidecars accept only connections of the mesh. Drop them by name, because no label has the kind of a service.
         var ownNames =
-            from instance in topology.GetOrCreate(ListRenamedSidecars).Instances
+            from instance in RenamedSidecars.For(topology)
             where selector.Selects(instance) is not false
             select Escape(instance.Name);
         var patterns = ownNames.Distinct().Order(StringComparer.Ordinal).Prepend(".+" + SidecarSuffix);
         yield return Filter("drop", [Service], string.Join('|', patterns));
     }
 
-    private static RenamedSidecars ListRenamedSidecars(Topology topology) =>
-        new([
+    private static List<ServiceInstance> ListRenamedSidecars(Topology topology) =>
+        [
             .. from datacenter in topology.Datacenters
             from instance in topology.Effects.Catalog.ListInstances(datacenter.Name)
             where instance.SidecarFor is not null && !instance.Name.EndsWith(SidecarSuffix, StringComparison.Ordinal)
             select instance,
-        ]);
-
-    private sealed record RenamedSidecars(List<ServiceInstance> Instances);
+        ];
 
     /// <summary>The rules for <c>consul_labels</c> and <c>meta_labels</c>.</summary>
     public static IEnumerable<Value> CopyLabels(ScrapeJob job)

@@ -112,10 +112,9 @@ public sealed record IniLine(IniLineKind Kind, string Section, string Text, Sour
     public required string Written { get; init; }
 
     /// <summary>Key and value around the first equals sign. Null if there is none.</summary>
-    public (string Key, string Value)? Setting =>
-        Kind == IniLineKind.Directive && Text.Split('=', 2) is [var key, var value] && key != ""
-            ? (key.TrimEnd(' ', '\t'), value.TrimStart(' ', '\t'))
-            : null;
+    public (string Key, string Value)? Setting { get; private init; } = Split(Kind, Text);
+
+    public IniLine WithText(string text) => this with { Text = text, Setting = Split(Kind, text) };
 
     /// <summary>The line <c>KEY=VALUE</c>. Both must already have the syntax of the file.</summary>
     public static IniLine CreateDirective(string section, string key, string value) =>
@@ -144,4 +143,9 @@ public sealed record IniLine(IniLineKind Kind, string Section, string Text, Sour
         new(IniLineKind.Comment, section, $"# {text}", SourceSpan.None) { Written = $"# {text}" };
 
     internal bool Is(string section, string key) => Section == section && Setting?.Key == key;
+
+    private static (string Key, string Value)? Split(IniLineKind kind, string text) =>
+        kind == IniLineKind.Directive && text.Split('=', 2) is [var key, var value] && key != ""
+            ? (key.TrimEnd(' ', '\t'), value.TrimStart(' ', '\t'))
+            : null;
 }

@@ -13,10 +13,6 @@ public sealed class TemplateSet
     public const string Rule = "invalid-template";
 
     private const string ResourcePrefix = "templates/";
-    private const int MaxCharacters = 16 * 1024 * 1024;
-
-    /// <summary>Enough for the file of one host.</summary>
-    private const int MinSteps = 10_000;
 
     /// <summary>A full cache starts again, so that it stays small if each host has another file.</summary>
     private const int MaxCachedFiles = 1024;
@@ -25,16 +21,9 @@ public sealed class TemplateSet
 
     private static readonly ConcurrentDictionary<string, Template> Parsed = [];
 
-    private readonly Dictionary<string, Replacement> _replacements;
+    private readonly Dictionary<string, OwnTemplate> _replacements;
 
-    /// <summary>Where problems go. Null except after <see cref="ReportingTo"/>.</summary>
-    private readonly FindingBag? _findings;
-
-    private TemplateSet(Dictionary<string, Replacement> replacements, FindingBag? findings = null)
-    {
-        _replacements = replacements;
-        _findings = findings;
-    }
+    private TemplateSet(Dictionary<string, OwnTemplate> replacements) => _replacements = replacements;
 
     public static TemplateSet BuiltIn { get; } = new([]);
 
@@ -45,15 +34,13 @@ public sealed class TemplateSet
     private MapValue Hosts { get; init; } = MapValue.Empty;
 
     /// <summary>The files that hosts share. Null except after <see cref="WithCache"/>.</summary>
-    private ConcurrentDictionary<(object Inputs, WrittenValue Variables), object>? Cache { get; init; }
+    private ConcurrentDictionary<(object Inputs, WrittenValue Variables), Lazy<object>>? Cache { get; init; }
 
-    /// <summary>The entries of <c>templates</c> that leave out an optional file.</summary>
+    /// <summary>The entries of <c>templates</c> that are <c>false</c>.</summary>
     public ImmutableArray<Entry> LeftOut { get; private init; } = [];
 
-    public bool HasReplacements => _replacements.Count > 0;
-
     /// <summary>Whether the inventory replaces or leaves out a template.</summary>
-    public bool IsCustomized => HasReplacements || !LeftOut.IsEmpty;
+    public bool IsCustomized => _replacements.Count > 0 || !LeftOut.IsEmpty;
 
     /// <summary>Whether the team has its own template for a file that belongs to no host.</summary>
     public bool ReplacesClusterFiles => WithoutHost.Any(IsReplaced);
@@ -71,9 +58,10 @@ public sealed class TemplateSet
     /// <param name="files">The inventory's <c>templates</c>.</param>
     public static TemplateSet Read(MapValue files, ReferencedFiles read, FindingBag findings)
     {
-        var replacements = new Dictionary<string, Replacement>();
-        foreach (var (name, span, value) in files.Entries)
+        var replacements = new Dictionary<string, OwnTemplate>();
+        foreach (var entry in files.Entries)
         {
+            var (name, span, value) = entry;
             if (!Names.Contains(name))
             {
                 findings.Add(
@@ -87,52 +75,29 @@ public sealed class TemplateSet
 
             if (files.Flag(name) is true)
                 findings.Add(Rule, value.Span, "`true` names no template.", "For the built-in one, remove this key.");
-            else if (files.Flag(name) is false && OptionalTemplates.Find(name) == OptionalFiles.None)
-                findings.Add(
-                    Rule,
-                    value.Span,
-                    $"`{name}` can't be left out, because its feature doesn't work without that file.",
-                    "Turn off the feature, or name your own template. Only these are optional: "
-                        + $"{string.Join(", ", Names.Where(n => OptionalTemplates.Find(n) != OptionalFiles.None))}."
-                );
             if (value is not ScalarValue { Kind: ScalarKind.String } file)
                 continue;
             if (read.ReadContent(file, Rule, findings) is not { } source)
                 continue;
             var (template, problem) = Template.Parse(source.Text, dropsTagLines: true);
             if (template is not null)
-                replacements[name] = new Replacement(source, template, span);
+                replacements[name] = new OwnTemplate(entry, source, template);
             else
-                Report(name, source, problem!, findings);
+                findings.Add(OwnTemplate.Describe(name, source, problem!));
         }
 
-        ImmutableArray<Entry> leftOut =
-        [
-            .. files.Entries.Where(e => OptionalTemplates.IsFalse(e) && OptionalTemplates.Find(e.Key) != 0),
-        ];
-        return new(replacements) { LeftOut = leftOut };
+        return new(replacements) { LeftOut = [.. FindLeftOut(files)] };
     }
 
-    /// <summary>A copy that reports problems instead of throwing. Only one thread may use it.</summary>
-    internal TemplateSet ReportingTo(FindingBag findings) =>
-        new(_replacements.ToDictionary(r => r.Key, r => r.Value with { Uses = 0, HasFailed = false }), findings)
-        {
-            Hosts = Hosts,
-            LeftOut = LeftOut,
-            Cache = Cache is null ? null : [],
-        };
+    /// <summary>The entries of the inventory's <c>templates</c> that set a built-in one to <c>false</c>.</summary>
+    public static IEnumerable<Entry> FindLeftOut(MapValue files) =>
+        files.Entries.Where(entry => files.Flag(entry.Key) is false && Names.Contains(entry.Key));
 
-    /// <summary>Reports the replacements that haven't been rendered since <see cref="ReportingTo"/>.</summary>
-    internal void ReportUnused()
+    /// <summary>Reports the problems of the team's templates, after all of their files have been rendered.</summary>
+    internal void Report(FindingBag findings)
     {
-        foreach (var (name, replacement) in _replacements.Where(entry => entry.Value.Uses == 0))
-            UnusedSettings.Report(
-                _findings!,
-                replacement.KeySpan,
-                $"templates.{name}",
-                "no file of this bundle comes from that template",
-                "Remove it, or turn on the feature that it is for."
-            );
+        foreach (var template in _replacements.Values)
+            template.Report(findings);
     }
 
     internal TemplateSet WithHosts(MapValue hosts) => new(_replacements) { Hosts = hosts, LeftOut = LeftOut };
@@ -142,8 +107,7 @@ public sealed class TemplateSet
         new(_replacements) { Hosts = Hosts, LeftOut = LeftOut, Cache = isOn ? [] : null };
 
     /// <summary>The templates for the files of the host that has this path in the bundle.</summary>
-    internal TemplateSet ForHost(string path) =>
-        new(_replacements, _findings) { Variables = Hosts.Map(path), Cache = Cache };
+    internal TemplateSet ForHost(string path) => new(_replacements) { Variables = Hosts.Map(path), Cache = Cache };
 
     /// <summary>Whether both have the same templates, and give them the same variables of a host.</summary>
     internal bool IsSameAs(TemplateSet other) =>
@@ -185,8 +149,8 @@ public sealed class TemplateSet
     /// <param name="model">An <see cref="ITemplateModel"/>, or a <see cref="MapValue"/>.</param>
     internal string Render(string name, Func<string, string> escape, object model)
     {
-        if (IsReplaced(name))
-            return RenderCustom(name, escape, model);
+        if (_replacements.TryGetValue(name, out var own))
+            return own.Render(model, escape, Variables);
         var (text, problems) = LoadBuiltIn(name).Render(model, escape, limits: null);
         return problems is [var first, ..] ? throw new InvalidOperationException($"{name}: {first.Message}") : text;
     }
@@ -206,10 +170,10 @@ public sealed class TemplateSet
             return inputs.Render(this);
         var key = (inputs, ListUsedVariables(inputs.Template));
         if (Cache.TryGetValue(key, out var known))
-            return (TFile)known;
+            return (TFile)known.Value;
         if (Cache.Count >= MaxCachedFiles)
             Cache.Clear();
-        return (TFile)Cache.GetOrAdd(key, inputs.Render(this));
+        return (TFile)Cache.GetOrAdd(key, new Lazy<object>(() => inputs.Render(this))).Value;
     }
 
     /// <inheritdoc cref="RenderOnce{TFile}(IFileInputs{TFile})"/>
@@ -222,11 +186,9 @@ public sealed class TemplateSet
 
     internal void Reject(string name, TemplateProblem problem)
     {
-        if (_findings is null || !_replacements.TryGetValue(name, out var replacement))
+        if (!_replacements.TryGetValue(name, out var own))
             throw new InvalidOperationException($"{name}: {problem.Message}");
-        if (!replacement.HasFailed)
-            Report(name, replacement.Source, problem, _findings);
-        replacement.HasFailed = true;
+        own.Reject(problem);
     }
 
     /// <summary>The host's variables that a template names. A built-in template gets none.</summary>
@@ -235,45 +197,9 @@ public sealed class TemplateSet
             ? new(MapValue.Sorted(Variables.Entries.Where(variable => own.Template.Uses(variable.Key))))
             : default;
 
-    private string RenderCustom(string name, Func<string, string> escape, object model)
-    {
-        var replacement = _replacements[name];
-        if (replacement.HasFailed)
-            return "";
-        // While templates are checked, each further use gets fewer steps, so that 10,000 hosts don't take 10,000 times
-        // as long.
-        var steps = Math.Max(MinSteps, TemplateLimits.TotalSteps / (_findings is null ? 1 : ++replacement.Uses));
-        var limits = new TemplateLimits(steps, MaxCharacters);
-        var (text, problems) = replacement.Template.Render(model, escape, limits, Variables);
-        if (problems.Count == 0)
-            return text.Length == 0 || text.EndsWith('\n') ? text : text + "\n";
-        if (_findings is null)
-            throw new InvalidOperationException($"{name}: {problems[0].Message}");
-        foreach (var problem in problems)
-            Report(name, replacement.Source, problem, _findings);
-        replacement.HasFailed = true;
-        return "";
-    }
-
-    private static void Report(string name, SourceText source, TemplateProblem problem, FindingBag findings) =>
-        findings.Add(
-            Rule,
-            problem.SpanIn(source),
-            problem.Message,
-            problem.Help ?? $"Compare it with the built-in template: run `consulgen template {name}`."
-        );
-
     private static Template ParseBuiltIn(string name)
     {
         var (template, problem) = Template.Parse(BuiltInText(name), dropsTagLines: true);
         return template ?? throw new InvalidOperationException($"{name}, at {problem?.Offset}: {problem?.Message}");
-    }
-
-    /// <summary>A user's template. Its properties change only after <see cref="ReportingTo"/>.</summary>
-    private sealed record Replacement(SourceText Source, Template Template, SourceSpan KeySpan)
-    {
-        public int Uses { get; set; }
-
-        public bool HasFailed { get; set; }
     }
 }

@@ -13,6 +13,10 @@ public static class RaftReplay
     /// <summary>The socket unit that protects a server has the name of the agent's unit with this suffix.</summary>
     public const string UnitSuffix = "-bind-address";
 
+    /// <summary>The templates of the socket's files, which need each other.</summary>
+    internal static readonly ImmutableArray<string> Templates =
+        ["bind-address-drop-in.conf", "bind-address.service", "bind-address.socket"];
+
     /// <summary>Whether the server's release has the bug.</summary>
     public static bool IsAffected(Agent agent) =>
         agent.IsServer && agent.Version.Has(Feature.VirtualIpsFollowBindAddress);
@@ -24,7 +28,7 @@ public static class RaftReplay
     public static bool CanUseSocket(Agent agent) =>
         IsAffected(agent)
         && agent is { IsManaged: true, Install.Systemd: true }
-        && agent.Keeps(OptionalFiles.BindAddress)
+        && agent.Keeps(Templates)
         && !AgentScript.RunsAny(agent);
 
     public static bool CanSkipEntries(Agent agent) => IsAffected(agent) && !CanUseSocket(agent);

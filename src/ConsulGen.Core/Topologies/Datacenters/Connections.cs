@@ -11,6 +11,8 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 public sealed class Connections
 {
+    private static readonly Derived<Connections> Shared = new(topology => new Connections(topology));
+
     private readonly Topology _topology;
     private readonly Dictionary<string, DatacenterCallers> _groups;
     private readonly Callers? _prometheus;
@@ -41,7 +43,7 @@ public sealed class Connections
     public static ImmutableArray<string> AcrossDatacenters { get; } = ["server", "serf_wan"];
 
     /// <summary>Creates the connections once for each topology.</summary>
-    public static Connections ForTopology(Topology topology) => topology.GetOrCreate(t => new Connections(t));
+    public static Connections ForTopology(Topology topology) => Shared.For(topology);
 
     /// <summary>The connections from programs of the bundle to the agents of all datacenters.</summary>
     public static IEnumerable<Connection> Find(Topology topology, ConnectionPurpose purpose) =>

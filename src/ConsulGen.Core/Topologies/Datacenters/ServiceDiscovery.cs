@@ -8,6 +8,9 @@ namespace ConsulGen.Core.Topologies;
 /// <param name="LocalAddress">Null unless Prometheus runs on the host, or the host is a pool.</param>
 internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, string? LocalAddress = null)
 {
+    private static readonly Derived<List<WanPool>> CertainPools =
+        new(topology => [.. WanPool.Find(topology).Where(pool => pool.IsCertain)]);
+
     public string Address =>
         Host switch
         {
@@ -25,7 +28,7 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, stri
     /// </summary>
     public static Datacenter FindAsked(Datacenter datacenter, Topology topology)
     {
-        var pools = topology.GetOrCreate(t => WanPool.Find(t).Where(pool => pool.IsCertain).ToList());
+        var pools = CertainPools.For(topology);
         if (pools.Find(pool => pool.Members.Any(d => d.Name == datacenter.Name)) is not { } federation)
             return datacenter;
         var candidates = federation.Members.Prepend(datacenter).ToList();

@@ -5,6 +5,8 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>The proxies of a topology: what they listen on, and who calls them. Thread-safe.</summary>
 public sealed class ServiceMesh
 {
+    private static readonly Derived<ServiceMesh> Shared = new(topology => new ServiceMesh(topology));
+
     private readonly Topology _topology;
     private readonly Dictionary<string, MeshEntries> _deployedEntries = [];
     private readonly Dictionary<string, MeshEntries> _allEntries = [];
@@ -24,7 +26,7 @@ public sealed class ServiceMesh
     }
 
     /// <summary>Creates the mesh once for each topology.</summary>
-    public static ServiceMesh ForTopology(Topology topology) => topology.GetOrCreate(t => new ServiceMesh(t));
+    public static ServiceMesh ForTopology(Topology topology) => Shared.For(topology);
 
     /// <summary>The agent's sidecars and gateways, whoever starts them.</summary>
     public IEnumerable<MeshProxy> ProxiesOf(Agent agent) =>

@@ -40,7 +40,7 @@ internal sealed class HostResolver
         Expansion = new Expansion(Findings);
         _levels = new HostLevels(Expansion);
         _inventory = inventory;
-        LeftOutFiles = OptionalTemplates.ReadLeftOut(inventory.Templates);
+        LeftOutTemplates = [.. TemplateSet.FindLeftOut(inventory.Templates).Select(entry => entry.Key)];
         _monitoring = monitoring;
         HostReferences = new HostReferences(inventory, AddressOf);
         _installs = new InstallReader(Findings);
@@ -63,7 +63,7 @@ internal sealed class HostResolver
 
     public WanMembers WanMembers { get; }
 
-    public OptionalFiles LeftOutFiles { get; }
+    public EquatableList<string> LeftOutTemplates { get; }
 
     /// <summary>The part of a host that doesn't depend on other hosts.</summary>
     public sealed record Draft(
@@ -337,7 +337,7 @@ internal sealed class HostResolver
             Security = draft.Security,
             Declined = draft.Level.Declined,
             IsManaged = draft.Level.IsManaged,
-            LeftOutFiles = LeftOutFiles,
+            LeftOutTemplates = LeftOutTemplates,
             Pool = draft.Pool,
             Firewall = Firewall(draft),
             UnenforcedAllow = draft.Placeholders.Expand(draft.Level.UnenforcedAllow, "firewall", "allow"),

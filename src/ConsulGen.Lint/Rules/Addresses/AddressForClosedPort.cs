@@ -14,7 +14,9 @@ internal sealed class AddressForClosedPort : ConfigRule
             if (agent.Config.At("addresses", plain) is not ScalarValue address)
                 continue;
             // Only a written address is reported. The preset `tls.https` also derives one, which isn't a mistake.
-            var isWritten = address.Span.Text.Contains(address.Text, StringComparison.Ordinal);
+            var isWritten = address.Span.Via is null
+                ? address.Span.Text.Contains(address.Text, StringComparison.Ordinal)
+                : agent.Security.Tls?.Leaves().Any(value => value.Span == address.Span) is not true;
             if (!isWritten || agent.Config.At("addresses", tls) is not null)
                 continue;
             var onlyTlsIsOpen = agent.Ports[plain].IsOff && agent.Ports[tls].IsOpen;

@@ -6,7 +6,7 @@ namespace ConsulGen.Lint;
 
 /// <summary>
 /// Compares what two agents use while they run. The files that a bundle places on a machine are compared by
-/// <see cref="MachineFiles"/>.
+/// <see cref="Core.Bundles.PathCheck"/>.
 /// </summary>
 internal sealed class PathCollision : LintRule
 {

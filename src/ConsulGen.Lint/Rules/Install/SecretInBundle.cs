@@ -26,29 +26,19 @@ public sealed class SecretInBundle : LintRule
     }
 
     /// <summary>
-    /// Searches the bytes of the bundle for the secrets that no other finding is about, from whichever key they come.
-    /// It renders nothing if there are none.
+    /// Returns the check that searches the bundle for the secrets that no other finding is about, from whichever key
+    /// they come. Null if there are none.
     /// </summary>
-    /// <returns>Whether it found one.</returns>
-    public static bool SearchBundle(Topology topology, List<WrittenSecret> written, FindingBag findings)
+    public static IFileCheck? CreateSearch(Topology topology, List<WrittenSecret> written, FindingBag findings)
     {
         if (written.Count == 0)
-            return false;
+            return null;
         var reported = findings.Findings.Where(f => f.Rule == "plaintext-secret");
         var reportedLines = reported.Select(f => LineOf(f.Span)).ToHashSet();
         var checkedTexts = ListTexts(topology).Select(own => own.Text).Concat(topology.KvPairs.Select(p => p.Value));
         var known = checkedTexts.SelectMany(SecretSearch.Find).Select(secret => secret.Text).ToHashSet();
-        var wanted = written.Where(s => !known.Contains(s.Match.Text) && !reportedLines.Contains(LineOf(s.Span)));
-
-        var found = BundleSearch.Find(topology, [.. wanted], known);
-        foreach (var (secret, path) in found)
-            findings.Add(
-                Rule,
-                secret.Span,
-                $"This value puts a secret in plain text into `{path}`, which you commit to Git.",
-                $"Put the secret into a file on the host with your own tools, and name only that file. {FalseAlarm}"
-            );
-        return found.Count > 0;
+        var wanted = written.FindAll(s => !known.Contains(s.Match.Text) && !reportedLines.Contains(LineOf(s.Span)));
+        return wanted.Count == 0 ? null : new BundleSearch(wanted, known);
 
         static (SourceText?, int) LineOf(SourceSpan span) => (span.Source, span.Line);
     }

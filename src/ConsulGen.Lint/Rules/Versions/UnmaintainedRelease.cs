@@ -9,7 +9,8 @@ internal sealed class UnmaintainedRelease : LintRule
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.Agents.Where(PinnedVersion.IsPinned).DistinctBy(PinnedVersion.SpanOf))
+        var pinned = topology.Agents.Where(PinnedVersion.IsPinned);
+        foreach (var agent in pinned.DistinctBy(agent => (PinnedVersion.SpanOf(agent), agent.Version)))
         {
             var version = agent.Version;
             var isEnterprise = agent.Version.IsEnterprise;
