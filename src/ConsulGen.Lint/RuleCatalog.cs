@@ -195,6 +195,7 @@ public static class RuleCatalog
         new OnlyReadReplicas(),
         new OverrideBreaksAgent(),
         new OverrideImpairsAgent(),
+        new PackageTakesDirectory(),
         new PathCollision(),
         new PeerWithoutGateway(),
         new PlaceholderInKey(),

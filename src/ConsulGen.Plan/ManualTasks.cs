@@ -1,4 +1,5 @@
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
@@ -70,9 +71,25 @@ internal static class ManualTasks
         from agent in change.Agents
         where agent is { Old: not null, New: { IsDeployed: true, Install.Method: InstallMethod.External } }
         where agent.Old!.Version != agent.New!.Version
-        group agent.Name by agent.Agent.Version into hosts
-        select $"Install the package of Consul {hosts.Key} on {HostNames.Short(hosts)} (`install: external`). "
-            + "Don't let it restart the agents.";
+        group agent.Name by (agent.Agent.Version, agent.Agent.IsRedHat) into hosts
+        select $"Install Consul {hosts.Key.Version} on {HostNames.Short(hosts)} (`install: external`), without "
+            + "restarting the agents. HashiCorp's package restarts them, unless root runs "
+            + $"`{FormatPackageCommand(hosts.Key.Version, hosts.Key.IsRedHat)}`.";
+
+    /// <summary>
+    /// The package's script restarts consul.service, and ignores policy-rc.d (.release/linux/postremove in Consul's
+    /// repository). With this variable, systemctl ignores that request.
+    /// </summary>
+    private static string FormatPackageCommand(ConsulVersion version, bool isRedHat)
+    {
+        var name = version.IsEnterprise ? (version.IsFips ? "consul-enterprise-fips" : "consul-enterprise") : "consul";
+        return "SYSTEMD_OFFLINE=1 "
+            + (
+                isRedHat
+                    ? Shell.Line("dnf", "install", $"{name}-{version}")
+                    : Shell.Line("apt-get", "install", $"{name}={version}-*")
+            );
+    }
 
     /// <summary>Servers change before their clients, but leave after their replacements have joined.</summary>
     private static IEnumerable<(Timing, string)> ForUnmanagedHosts(TopologyChange change) =>

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -212,6 +213,8 @@ public static class PlanText
     private static string Describe(Stage stage, ChangePlan plan)
     {
         var hosts = Describe(stage.Hosts, plan.Change);
+        if (stage.Action == StageAction.Restart && ChangesSupervisorProgram(stage, plan.Change))
+            hosts += " (under supervisor, with `supervisorctl update`)";
         var isServer = stage.Hosts is [Agent { IsServer: true }, ..];
         var pace = DescribePace(stage);
         var outcome = DescribeOutcome(stage);
@@ -240,6 +243,18 @@ public static class PlanText
             StageAction.RegisterServices => "register the external services",
             _ => "delete " + NameDeletedObjects(plan),
         };
+    }
+
+    /// <summary><c>supervisorctl restart</c> would keep the old command, because it doesn't read the file.</summary>
+    private static bool ChangesSupervisorProgram(Stage stage, TopologyChange change)
+    {
+        var supervised = stage.Hosts.Where(host => host is Agent { Install.Supervisor: true });
+        var paths = supervised.Select(host => host.BundlePath).ToHashSet();
+        return paths.Count > 0
+            && change.Agents.Any(agent =>
+                paths.Contains(agent.Agent.BundlePath)
+                && agent.Files.Any(file => file is { Kind: FileKind.Unit, Effect: FileEffect.Restart })
+            );
     }
 
     private static string DescribePace(Stage stage)
