@@ -31,6 +31,7 @@
 #   --diff             check: show the differences of files
 #   --restart-when-safe  apply: restart, roll back or change health checks only while the cluster can spare the host
 #   --restart-in-turn  apply: restart a server if the others have a quorum. Run it on one server at a time
+#   --retry            apply: try an export again that has failed here, and was rolled back
 #   --backup           apply: also save a backup, unless one has worked with these files
 #   --keep-rollback    apply: keep the old files for rollback
 #   --dry-run          remove: only show whether the host is installed
@@ -290,7 +291,9 @@ parse_arguments() {
     subcommand=${1-}
     case $subcommand in
         check) allowed_options+=(restart repair keyring admit diff) ;;
-        apply) allowed_options+=(restart restart-when-safe restart-in-turn repair keyring admit backup keep-rollback) ;;
+        apply)
+            allowed_options+=(restart restart-when-safe restart-in-turn repair keyring admit backup keep-rollback retry)
+            ;;
         firewall) allowed_options+=(admit) ;;
         remove) allowed_options+=(dry-run) ;;
         rollback | admit | fence | reset | stop | start | drain | undrain | restart | halt | reboot) ;;
@@ -1832,7 +1835,7 @@ list_members_without_udp() {
 
 # Reads the log of the service (Consul or a load balancer), and finds the line that explains a failure.
 #
-# Globals read: conf (install.conf), proxy_error, service
+# Globals read: conf (install.conf), proxy_error, service, sysctl_error
 
 # The subcommand log.
 run_log() {
@@ -1912,6 +1915,9 @@ describe_unit_failure() {
     local name=$1
     if [[ $name == nginx.service && $proxy_error ]]; then
         echo "$name failed: $proxy_error"
+        return
+    elif [[ $name == systemd-sysctl.service ]]; then
+        echo "the kernel rejects a setting: $sysctl_error"
         return
     fi
     echo "$name failed: $(describe_log "$(journalctl -u "$name" --since "-$((SECONDS + 2))s" -o cat --no-pager)")"
@@ -2039,7 +2045,7 @@ require_valid_agent_token() {
 #   dedicated  The unit exists only for our files, like a proxy. It stops when they are removed.
 #   shared     The unit belongs to another package, like a DNS resolver. It restarts when our files are removed.
 #              nginx only ever reloads.
-#   oneshot    The unit only applies its files, and doesn't stay active.
+#   oneshot    systemd-sysctl, which applies its files at boot. The script runs its program for our files only.
 #
 # Globals read: installed (the record of the last run), option (the command line),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image), has_service_manager,
@@ -2047,6 +2053,7 @@ require_valid_agent_token() {
 # Globals set: conf (install.conf), stale_units (the units to restart), changed_files
 
 failed_unit='' # the unit that restart_shared_units couldn't start again
+sysctl_error='' # what apply_kernel_settings couldn't set
 
 # The subcommand firewall installs and loads only the firewall's rules.
 run_firewall() {
@@ -2189,9 +2196,22 @@ start_extra_unit() {
     local name=$1
     if [[ $name == "$unit-firewall.service" ]]; then
         load_firewall
+    elif [[ $name == systemd-sysctl.service ]]; then
+        apply_kernel_settings
     else
         systemctl enable --quiet "$name" && restart_extra_unit "$name"
     fi &>/dev/null
+}
+
+# A restart of systemd-sysctl would apply all files again, and undo what programs such as Docker have set since boot.
+apply_kernel_settings() {
+    local line sysctl_files=()
+    # In a rollback, conf is the record, whose lines also end with EFFECT PATH.
+    while IFS= read -r line; do
+        if [[ $line =~ (^|\ )systemd-sysctl\.service\ (/.*\.conf)$ ]]; then sysctl_files+=("${BASH_REMATCH[2]}"); fi
+    done <<<"${conf[file]-}"
+    [[ ${sysctl_files[*]} ]] || return 0 # Without an argument, the program applies all files.
+    sysctl_error=$(PATH=/usr/lib/systemd:/lib/systemd systemd-sysctl "${sysctl_files[@]}" 2>&1)
 }
 
 restart_extra_unit() {
@@ -2853,8 +2873,8 @@ fill_in_app_tokens() {
         fi
         read_text "$host_dir/secrets/app:$name" token
         if [[ $token ]]; then secrets[app:$name]=${token%$'\n'}; fi
-        read_text "${source_of[$path]}" text
-        [[ $text == *@token@* ]] || continue # In an export, the file has its token already.
+        has_input_file "templates$path" || continue # Files without a token are in rootfs.
+        read_text "$host_dir/templates$path" text
         [[ $token ]] || fail "$host_dir lacks the token of $name. $(describe_how_to_get_secrets)"
         source_of[$path]=$work_dir/app:$name:${path##*/}
         printf %s "${text//@token@/"${secrets[app:$name]}"}" >"${source_of[$path]}"
@@ -4783,7 +4803,7 @@ apply_changes() {
 # Ends the script, which rolls back. Later runs then refuse the same export.
 fail_change() {
     local message=$1
-    note_failed_export "$message"
+    if note_failed_export "$message"; then message+=$'\n'$TRY_AGAIN; fi
     fail "$message"
 }
 
@@ -5485,6 +5505,7 @@ describe_irreversible_upgrade() {
 #   root (the path prefix of an image), failed_unit, has_service_manager, node, old_data_dir, service_manager, state_dir
 
 run_remove() {
+    refuse_removal_of_copy
     use_installed_service_or_exit
     refuse_harmful_removal
     if [[ ${option[dry-run]-} ]]; then
@@ -5498,6 +5519,13 @@ run_remove() {
         [[ ! $failed_unit ]] || fail "it is removed, but $(describe_unit_failure "$failed_unit")"
         report_summary removed
     fi
+}
+
+# Without a record, the run would report "not installed", although the agent of a copy runs on.
+refuse_removal_of_copy() {
+    [[ ! ${installed[node]-}${option[porcelain]-} && -e $state_dir/$unit.started ]] || return 0
+    fail "only setup.sh has set up this host. Nothing was changed.
+Stop and disable its units, and delete the files that $state_dir/$unit.copied lists."
 }
 
 # dnsmasq may not start again without our file.
@@ -5805,6 +5833,7 @@ read_process_start() {
 #   old_data_dir, removed_files, secrets_conf, state_dir, undo_archive, unit, version
 
 readonly COPY_AGAIN='Copy the whole export again. Nothing was changed.'
+readonly TRY_AGAIN='Fix the inventory, and export again. If you have repaired this host instead, add --retry.'
 
 export_checksum='' # the checksum of export.conf at the start of the run. A tool can replace that file at any time.
 
@@ -5963,25 +5992,25 @@ Fetch the latest secrets, and export again without --new-cluster."
 }
 
 # Remembers that this export was rolled back. Tools repeat install.sh, and each attempt would restart the service twice.
+# Returns false if the export may simply be repeated.
 note_failed_export() {
     local cause=$1
     # A first installation has no record (installed[node] is empty), and may always be repeated.
-    [[ ${conf[is_export]-} && ${installed[node]-} ]] || return 0
-    if [[ -e $undo_archive && ${changed_files[*]}${removed_files[*]} ]]; then
-        cause=$(hide_secrets "${cause%%$'\n'*}")
-        printf '%s\n' "export=$export_checksum" "cause=$cause" >"$state_dir/$unit.failed"
-    fi
+    [[ ${conf[is_export]-} && ${installed[node]-} ]] || return 1
+    [[ -e $undo_archive && ${changed_files[*]}${removed_files[*]} ]] || return 1
+    cause=$(hide_secrets "${cause%%$'\n'*}")
+    printf '%s\n' "export=$export_checksum" "cause=$cause" >"$state_dir/$unit.failed"
 }
 
 # Fails if note_failed_export has noted this same export. Its renewed certificates are installed first.
 refuse_failed_export() {
     local -A failed=()
-    [[ ${conf[is_export]-} && ! ${option[force]-} ]] || return 0
+    [[ ${conf[is_export]-} && ! ${option[force]-}${option[retry]-} ]] || return 0
     read_settings "$state_dir/$unit.failed" failed
     if [[ ${failed[export]-} == "$export_checksum" ]]; then
         install_only_renewed_certificates
         fail "this export has failed before, and was rolled back: ${failed[cause]-}
-Fix the inventory, and export again. To try the same files again, add --force."
+$TRY_AGAIN"
     fi
 }
 
@@ -6110,6 +6139,7 @@ catalog_services=()    # the services that the catalog has for this node
 declare -A critical=() # the set of NODE/SERVICE that have a critical check
 other_instances=0      # the results of count_other_instances
 healthy_instances=0
+silent_voters=()       # the other voters that the last check of the quorum couldn't count
 
 # Prints the agent's token. The export's is preferred, because the installed one may have been revoked.
 read_newest_agent_token() {
@@ -6153,6 +6183,23 @@ read_raft_servers() {
             'Last Index') raft_servers+="$status $is_healthy $value $name"$'\n' ;;
         esac
     done <<<"$reply"
+}
+
+# Prints a sentence about the other servers that are down, after a space, or nothing if it knows of none.
+# Autopilot soon drops a dead server from Raft, so this also asks gossip.
+describe_down_servers() {
+    local name type names=("${silent_voters[@]}") obstacle reply text
+    if call_cluster members -status 'failed|left|leaving'; then
+        while read -r name _ _ type _; do
+            if [[ $type == server ]] && ! contains "$name" "${names[@]}"; then names+=("$name"); fi
+        done <<<"$reply"
+    fi
+    printf -v text ', %s' "${names[@]}"
+    if ((${#names[@]} == 1)); then
+        echo " ${text#, } is down."
+    elif ((${#names[@]} > 1)); then
+        echo " ${text#, } are down."
+    fi
 }
 
 is_leader() {
@@ -6573,7 +6620,7 @@ await_recovery_after_rollback() {
 #   process (PID:START_TIME of the running service), changed_checks, export_conf, has_service_manager, healthy_before,
 #   healthy_instances, holds_restart_lock, lock_index, other_instances, raft_servers, role, running_version, reply,
 #   undo_notes (what an unfinished change has noted for its rollback), version
-# Globals set: obstacle (why the host must wait), other_lease_start, other_lock_holder
+# Globals set: obstacle (why the host must wait), other_lease_start, other_lock_holder, silent_voters
 
 readonly QUEUE_SECONDS=360 # how long to wait for other hosts. That is enough to see the lease of a dead host end.
 
@@ -6676,15 +6723,17 @@ can_spare_services() {
 has_quorum_without_agent() {
     local fresh_index=$1 expected_voters=${export_conf[voters]}
     local status is_healthy index name voters=0 others=0 is_healthy_voter=''
+    silent_voters=()
     read_raft_servers || return 1
     while read -r status is_healthy index name; do
         [[ $status == @(leader|voter) ]] || continue
         voters=$((voters + 1))
-        [[ $is_healthy == true ]] || continue
         if [[ $name == "${export_conf[node_name]}" ]]; then
-            is_healthy_voter=1
-        elif ((index >= fresh_index)); then
+            if [[ $is_healthy == true ]]; then is_healthy_voter=1; fi
+        elif [[ $is_healthy == true ]] && ((index >= fresh_index)); then
             others=$((others + 1))
+        else
+            silent_voters+=("$name")
         fi
     done <<<"$raft_servers"
     # If this server is a healthy voter, compute the quorum from the expected number of voters, which is stricter.
@@ -6774,7 +6823,7 @@ select_api_that_reaches_leader() {
 # restart lock, main.sh uses --restart-when-safe instead, which also protects their services.
 #
 # Globals read: export_conf, planned_action, reply, role
-# Globals set: obstacle (why the host must wait), cluster_token, pending_action
+# Globals set: obstacle (why the host must wait), cluster_token, pending_action, silent_voters
 
 readonly GOSSIP_SECONDS=10 # how long gossip takes to notice that one of a few servers hangs
 readonly REJOIN_SECONDS=120
@@ -6795,7 +6844,7 @@ postpone_unless_others_have_quorum() {
         return 0
     fi
     pending_action=restart
-    warn "a restart isn't safe now: $obstacle. To restart anyway, use --restart."
+    warn "a restart isn't safe now: $obstacle.$(describe_down_servers) To restart anyway, use --restart."
 }
 
 # Sets reply to the output of `consul info`, and cluster_token to a token that may read it.
@@ -6809,7 +6858,7 @@ read_agent_info() {
 # A voter counts if gossip calls it alive, and its port for Raft accepts a connection.
 others_have_quorum() {
     local configuration voters others=0 name tags voter address
-    cluster_token=''
+    cluster_token='' silent_voters=()
     reaches_leader && read_agent_info || return 1
     if [[ $reply =~ commit_index\ =\ ([0-9]+) ]]; then commit_index=${BASH_REMATCH[1]}; fi
     # Raft's configuration looks like [{Suffrage:Voter ID:UUID Address:10.0.0.1:8300} ...].
@@ -6822,7 +6871,11 @@ others_have_quorum() {
         [[ $configuration =~ $voter ]] || continue
         address=${BASH_REMATCH[1]}/${BASH_REMATCH[2]}
         # shellcheck disable=SC2016 # The inner shell expands it.
-        if timeout 3 "$BASH" --norc -c ': <>"/dev/tcp/$0"' "$address" 2>/dev/null; then others=$((others + 1)); fi
+        if timeout 3 "$BASH" --norc -c ': <>"/dev/tcp/$0"' "$address" 2>/dev/null; then
+            others=$((others + 1))
+        else
+            silent_voters+=("$name")
+        fi
     done <<<"$reply"
     obstacle="the quorum is $((voters / 2 + 1)) of $voters servers, and only $others would be left"
     ((others > voters / 2))
@@ -6974,7 +7027,9 @@ postpone_unless_safe() {
     if may_begin_change $interruption; then return 0; fi
     pending_action=restart
     if [[ $interruption == reload ]]; then pending_action=reload; fi
-    warn "a $pending_action isn't safe now: $obstacle. Try again later. To $pending_action anyway, use --restart."
+    local down=''
+    if [[ $role == server && $interruption == restart ]]; then down=$(describe_down_servers); fi
+    warn "a $pending_action isn't safe now: $obstacle.$down Try again later. To $pending_action anyway, use --restart."
     release_lock_if_held
 }
 

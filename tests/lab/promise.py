@@ -86,6 +86,8 @@ def check_files(host):
             continue
         expect(f"{host.node}: {path}", on(host.machine, f"stat -c '%04a %U %G' {path}"), f"{mode} {owner} {group}")
         file, installed = host.path / f"rootfs{path}", Path(root + path)
+        if not file.is_file():
+            file = host.path / f"templates{path}"
         if "rootfs" + path in sources or file.is_file():
             wanted = file.read_text() if file.is_file() else secret(host.secrets, sources["rootfs" + path]) + "\n"
             for app in (line.split(" ")[0] for line in host.all("app_file") if line.endswith(" " + path)):

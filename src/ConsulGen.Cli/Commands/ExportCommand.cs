@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using CommandLine;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
@@ -63,7 +64,8 @@ internal static class ExportCommand
         hosts.AddRange(servers);
         var arguments = new SecretsArguments(topology, options.Inventory, options.Secrets, options.VaultPasswordFile);
         arguments.RequireOwn(context);
-        var isCompared = CompareWithBundle(inventory, arguments, options, context);
+        var hashes = new ConcurrentBag<string>();
+        var isCompared = CompareWithBundle(inventory, arguments, options, context, one => hashes.Add(one.Content.Hash));
         var stored = arguments.Open(arguments.FindVault(context));
         var directory = new ExportDirectory(options.Output, topology.Name);
         var exporter = new SecretsExporter(topology, export, stored, directory.FindSecret, context.Progress);
@@ -76,8 +78,10 @@ internal static class ExportCommand
             .Except(hosts.Select(export.DirectoryOf))
             .ToHashSet();
         var present = topology.DeployedHosts.Where(host => !BelongsToOtherHost(export.DirectoryOf(host)) || Has(host));
-        var playbook = ExportPlaybook.ListFiles([.. present], export);
-        var (written, deleted) = directory.Write(result.Files.Concat(playbook), BelongsToOtherHost);
+        var origin = DescribeOrigin(arguments, options, hashes);
+        var playbook = ExportPlaybook.ListFiles([.. present], export, origin, IsOutdated);
+        var dropped = new DroppedHosts(directory, topology);
+        var (written, deleted) = directory.Write([.. result.Files, .. playbook, .. dropped.Files], BelongsToOtherHost);
         if (servers.Count > 0)
         {
             var names = HostNames.Short(servers.Select(server => server.Name));
@@ -99,14 +103,21 @@ internal static class ExportCommand
                 $"The rootfs of {HostNames.Short(unfinished)} lacks secrets.json, which needs a secret that only the "
                     + "host has. Use install.sh there."
             );
+        foreach (var line in dropped.Describe(options.Output))
+            context.Error.WriteLine(line);
         context.Note(
             $"{options.Output}: {Quantity.Format(hosts.Count, "host")}, {Quantity.Format(written, "file")} written, "
-                + $"{deleted} deleted. To install them, run the playbook "
-                + $"{LocalPath.Join(options.Output, ExportPlaybook.FileName)}, or each host's install.sh."
+                + $"{deleted} deleted."
         );
+        context.Note(DescribeNextStep(arguments, options));
         return ExitCode.Ok;
 
         bool BelongsToOtherHost(string path) => others.Contains(path.Split('/')[0]);
+
+        bool IsOutdated(Host host) =>
+            BelongsToOtherHost(export.DirectoryOf(host)) && !export.ListPublicFiles(host).All(file =>
+                directory.HasWritten($"{export.DirectoryOf(host)}/{file.Path}", file.Content)
+            );
 
         bool Has(Host host) => Directory.Exists(Path.Join(options.Output, export.DirectoryOf(host)));
 
@@ -116,22 +127,58 @@ internal static class ExportCommand
     }
 
     /// <summary>Makes sure that the hosts get the files that were reviewed. Returns false without a bundle.</summary>
+    /// <param name="onFile">Gets each file that the bundle must have, on several threads.</param>
     /// <exception cref="DeployException">The bundle is out of date.</exception>
     private static bool CompareWithBundle(
         CompiledInventory inventory,
         SecretsArguments secrets,
         ExportOptions options,
-        CliContext context
+        CliContext context,
+        Action<BundleFile> onFile
     )
     {
-        if (!Path.Exists(LocalPath.Join(options.Bundles, secrets.Topology.Name)))
-            return false;
-        secrets.RequireOwnBundle(options.Bundles, context);
         var bundle = BundleLocation.Build(inventory, options.Inventory, options.Bundles)!;
+        if (!Path.Exists(LocalPath.Join(options.Bundles, secrets.Topology.Name)))
+        {
+            bundle.Render(onFile);
+            return false;
+        }
+
+        secrets.RequireOwnBundle(options.Bundles, context);
         var check = new GeneratedFilesCheck(secrets, options.Bundles, options.AllowDowngrade, context);
-        return check.FindOutdatedBundle(bundle) is { } outdated
+        return check.FindOutdatedBundle(bundle, onFile) is { } outdated
             ? throw new DeployException($"{outdated.Message} Nothing was written.", outdated.Help)
             : true;
+    }
+
+    private static ExportOrigin DescribeOrigin(
+        SecretsArguments secrets,
+        ExportOptions options,
+        IEnumerable<string> hashes
+    )
+    {
+        var bundle = LocalPath.GetFullPath(LocalPath.Join(options.Bundles, secrets.Topology.Name));
+        string[] bundles = options.Bundles == CommandOptions.DefaultOutput ? [] : ["--bundles", options.Bundles];
+        return new ExportOrigin(
+            // The first path survives a move of the repository, and the second one a move of the export.
+            [LocalPath.GetRelativePath(options.Output, bundle), bundle],
+            hashes,
+            secrets.FormatCommand("export", ["-o", options.Output, .. bundles]),
+            HostExport.NeedsApply(secrets.Topology) ? FormatApply(secrets, options) : null
+        );
+    }
+
+    private static string FormatApply(SecretsArguments secrets, ExportOptions options) =>
+        secrets.FormatCommand("apply", options.Bundles == CommandOptions.DefaultOutput ? [] : ["-o", options.Bundles]);
+
+    /// <summary>Leads to the way that the bundle's README shows.</summary>
+    private static string DescribeNextStep(SecretsArguments secrets, ExportOptions options)
+    {
+        var playbook = LocalPath.Join(options.Output, ExportPlaybook.FileName);
+        var hosts = LocalPath.Join(options.Output, ExportPlaybook.InventoryName);
+        return secrets.Topology.Deploy.HasExternalHosts
+            ? $"Next, install them: {Shell.Line("ansible-playbook", "-i", hosts, "-u", "root", playbook)}"
+            : $"Only your own tools need these files. To deploy, run: {FormatApply(secrets, options)}";
     }
 
     /// <exception cref="InputException">A name is unknown, or its host has no directory in the bundle.</exception>

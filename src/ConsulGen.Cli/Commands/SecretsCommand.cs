@@ -254,11 +254,11 @@ internal static class SecretsCommand
         CliContext context
     )
     {
-        var deploy = arguments.Topology.Deploy.HasExternalHosts && request.NewCluster
-            ? arguments.FormatCommand("export", "-o", "export", "--new-cluster")
-            : arguments.FormatCommand("apply");
-        if (update.NeedsDeployment)
-            context.Note($"Next, deploy them: {deploy}");
+        var section = request.NewCluster ? "Deploy" : "Change";
+        if (update.NeedsDeployment && arguments.Topology.Deploy.HasExternalHosts)
+            context.Note($"Next, deploy them with the commands under \"{section}\" in the bundle's README.");
+        else if (update.NeedsDeployment)
+            context.Note($"Next, deploy them: {arguments.FormatCommand("apply")}");
         if (arguments.Topology.Pools.FirstOrDefault() is { } pool)
         {
             var show = arguments.FormatCommand("secrets", "--show", pool.BundlePath);

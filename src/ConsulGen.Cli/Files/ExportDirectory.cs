@@ -20,6 +20,21 @@ internal sealed class ExportDirectory(string directory, string cluster)
 
     private readonly string _manifest = $".manifest-{cluster}.json";
 
+    /// <summary>The hashes of the manifest, as they were before <see cref="Write"/>.</summary>
+    private Dictionary<string, string> Earlier => field ??= ReadManifest();
+
+    /// <summary>The paths that earlier exports have written.</summary>
+    public IEnumerable<string> EarlierPaths => Earlier.Keys;
+
+    /// <summary>Whether an earlier export has written this content to the path.</summary>
+    public bool HasWritten(string path, Content content) => Earlier.GetValueOrDefault(path) == content.Hash;
+
+    /// <summary>Returns a file of an earlier export. Null if it is gone, or if someone has edited it.</summary>
+    public Content? FindEarlier(string path) =>
+        Earlier.TryGetValue(path, out var hash) && ReadHash(path, expected: null) == hash
+            ? new Content(File.ReadAllBytes(PathOf(path)))
+            : null;
+
     /// <summary>Writes the files that differ, and deletes those that the export no longer has.</summary>
     /// <param name="stays">Whether to keep a path of an earlier export that isn't among the files.</param>
     /// <returns>The numbers of the files that it has written and deleted.</returns>

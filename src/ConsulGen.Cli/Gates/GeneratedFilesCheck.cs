@@ -49,10 +49,11 @@ internal sealed class GeneratedFilesCheck(
 
     /// <summary>Compares only the bundle. Returns null if it is up to date.</summary>
     /// <inheritdoc cref="FindOutdated" path="/exception"/>
-    public GateProblem? FindOutdatedBundle(Bundle bundle)
+    /// <param name="onFile">Gets each file of the bundle, on several threads.</param>
+    public GateProblem? FindOutdatedBundle(Bundle bundle, Action<BundleFile>? onFile = null)
     {
         LinkPolicy.Check(output);
-        var changes = new BundleWriter(output, context.Git).Compare(bundle);
+        var changes = new BundleWriter(output, context.Git, onFile).Compare(bundle);
         return changes.IsUpToDate ? null : Describe(changes);
     }
 

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 
@@ -122,6 +123,7 @@ internal sealed class GitRevision(GitSession git, string revision, Profile profi
         [
             .. from file in commit.Repository.RunForFields("ls-tree", "-r", "-z", "--name-only", commit.Hash)
             where InventoryInput.IsPartOfDirectory(file) && !file.Split('/').Contains("rootfs")
+            where file.Split('/') is not [.., "hosts", _, _, HostFile.TemplateDirectory, "etc", _, _, _]
             let path = LocalPath.GetRelativePath(".", Path.Join(commit.Repository.Root, file))
             where !DiskSpelling.Exists(path) && MayBeInventory(path)
             select path,

@@ -11,6 +11,9 @@ namespace ConsulGen.Core.Bundles;
 /// <param name="Mode">Four octal digits.</param>
 public sealed record HostFile(string Path, Content Content, string Mode, string Owner, string Group)
 {
+    /// <summary>The directory beside <c>rootfs</c> for the files that <see cref="HasPlaceholder"/>.</summary>
+    public const string TemplateDirectory = "templates";
+
     /// <summary>A file that belongs to root.</summary>
     public HostFile(string path, string text, string mode = "0644")
         : this(path, new Content(text), mode) { }
@@ -33,6 +36,12 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
 
     /// <summary>The unit beside Consul or the proxy that restarts when the file changes, if there is one.</summary>
     public ExtraUnit? ExtraUnit { get; init; }
+
+    /// <summary>Whether a secret must still be filled in. A copy of <c>rootfs</c> must not bring such a file.</summary>
+    public bool HasPlaceholder { get; init; }
+
+    /// <summary>Its path in the host's directory of the bundle.</summary>
+    public string PathInBundle => Path.StartsWith('/') ? (HasPlaceholder ? TemplateDirectory : "rootfs") + Path : Path;
 
     /// <summary>
     /// The path, and the lines that affect the running agent. Null unless the file is the agent's unit or supervisor

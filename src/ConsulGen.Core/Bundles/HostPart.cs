@@ -112,7 +112,7 @@ public sealed class HostPart(Host host, Topology topology, bool isForReview = fa
 
     private BundleFile ToBundleFile(HostFile file)
     {
-        var path = $"{host.BundlePath}/{(file.Path.StartsWith('/') ? "rootfs" : "")}{file.Path}";
+        var path = $"{host.BundlePath}/{file.PathInBundle}";
         return FileHeader.AddTo(new BundleFile(path, file.Content) { HostMode = file.Mode }, topology);
     }
 

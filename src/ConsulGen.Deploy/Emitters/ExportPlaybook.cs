@@ -9,11 +9,21 @@ public static class ExportPlaybook
 {
     public const string FileName = "install.yml";
 
+    /// <summary>The Ansible inventory, for a team that has none.</summary>
+    public const string InventoryName = "inventory.yml";
+
     /// <param name="hosts">The hosts that have a directory in the export.</param>
-    public static IEnumerable<BundleFile> ListFiles(List<Host> hosts, HostExport export) =>
+    /// <param name="outdated">Whether that directory is left from an export of other files.</param>
+    public static IEnumerable<BundleFile> ListFiles(
+        List<Host> hosts,
+        HostExport export,
+        ExportOrigin origin,
+        Func<Host, bool> outdated
+    ) =>
         [
             new(FileName, Resources.Text(FileName, typeof(ExportPlaybook).Assembly)),
-            new("inventory.yml", FallbackInventory.Write([.. hosts.OrderBy(IsSecondary)], export)),
+            new(InventoryName, FallbackInventory.Write([.. hosts.OrderBy(IsSecondary)], export, outdated)),
+            new("export.json", origin.ToJson()),
         ];
 
     /// <summary>The playbook keeps the order of the list, and a primary datacenter must upgrade first.</summary>

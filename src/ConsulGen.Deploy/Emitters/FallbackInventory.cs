@@ -8,7 +8,8 @@ namespace ConsulGen.Deploy;
 internal static class FallbackInventory
 {
     /// <param name="export">Adds the variables with which the playbook of this export finds each machine.</param>
-    public static string Write(List<Host> hosts, HostExport? export = null)
+    /// <param name="outdated">Whether the export has older files of a host, which its playbook must refuse.</param>
+    public static string Write(List<Host> hosts, HostExport? export = null, Func<Host, bool>? outdated = null)
     {
         var machines = hosts.GroupBy(h => h.MachineId).ToList();
         var hostsByName = hosts.ToLookup(h => h.Name);
@@ -40,19 +41,20 @@ internal static class FallbackInventory
             var login = Variables(("ansible_host", address), ("ansible_user", ownUser));
             if (export is null)
                 return login;
-            // The playbook takes the first of these that the team's Ansible inventory has.
-            string?[] names =
-            [
-                .. machine.Select(h => h.AnsibleName),
-                machinesByAddress[address].Count() == 1 ? address : null,
-                .. machine.Select(export.DirectoryOf),
-                NameOf(machine),
-            ];
+            // The playbook matches these with the hosts of the team's Ansible inventory.
+            var chosen = machine.Select(h => h.AnsibleName).OfType<string>().Distinct().ToList();
+            var names = machine.Select(export.DirectoryOf).Append(NameOf(machine));
+            string[] addresses = machinesByAddress[address].Count() == 1 ? [address] : [];
             var exports = machine
                 .GroupBy(h => h is Agent { IsServer: true } ? "servers" : "others", export.DirectoryOf)
                 .Select(group => (group.Key, (Value)ListValue.From(group)));
+            if (chosen.Count > 0)
+                login = login.With("consulgen_ansible_names", ListValue.From(chosen));
+            if (outdated is not null && machine.Any(outdated))
+                login = login.With("consulgen_is_outdated", ScalarValue.From(true));
             return login
-                .With("consulgen_names", ListValue.From(names.OfType<string>().Distinct()))
+                .With("consulgen_names", ListValue.From(names.Distinct()))
+                .With("consulgen_addresses", ListValue.From(addresses))
                 .With("consulgen_exports", MapValue.InOrder(exports));
         }
     }

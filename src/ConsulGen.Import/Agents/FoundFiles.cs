@@ -55,6 +55,8 @@ internal sealed class FoundFiles
             .ToDictionary(group => group.Key, group => group.MinBy(f => f.Path, StringComparer.Ordinal));
         foreach (var file in OnHosts(files))
         {
+            if (FindHostOfTemplate(file.Path) is { } host && descriptions.ContainsKey(host))
+                continue;
             if (!descriptions.TryGetValue(ImportPath.ParentOf(file.Path), out var description))
                 found._read.Add(file);
             else if (file == description)
@@ -71,6 +73,10 @@ internal sealed class FoundFiles
         found.ReportUnreadFiles();
         return found;
     }
+
+    /// <summary>The host's directory, if the path is that of an app's file that still lacks its token.</summary>
+    private static string? FindHostOfTemplate(string path) =>
+        $"/{path}".Split($"/{HostFile.TemplateDirectory}/etc/") is [var host, _] ? (host == "" ? "" : host[1..]) : null;
 
     private void ReportGroups()
     {

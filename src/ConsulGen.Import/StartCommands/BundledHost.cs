@@ -54,7 +54,8 @@ public sealed partial record BundledHost(
     [GeneratedRegex("(?m)^systemctl enable .*--now (.*)$")]
     private static partial Regex EnabledUnits();
 
-    [GeneratedRegex("(?m)^if is_new; then (supervisorctl|bash) ")]
+    /// <summary>Bundles of version 0.3.0 have the first form.</summary>
+    [GeneratedRegex("(?m)^(if is_new; then| +) (supervisorctl|bash) ")]
     private static partial Regex StartCommand();
 
     private static BundledHost ReadConf(SourceText conf, SourceText? template, FindingBag findings)

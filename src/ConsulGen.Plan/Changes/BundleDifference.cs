@@ -80,13 +80,15 @@ internal sealed class BundleDifference
         {
             var host = hosts[GetHostDirectory(path)].FirstOrDefault();
             var name = host is null ? path : path[host.BundlePath.Length..].TrimStart('/');
-            if (name.StartsWith("rootfs/", StringComparison.Ordinal))
-                name = name["rootfs".Length..];
+            if (host is not null && name.Split('/', 2) is ["rootfs" or HostFile.TemplateDirectory, var onHost])
+                name = "/" + onHost;
             // `export` and `apply` still write these files.
             if (host is not null && newTexts[path] == "" && HostEffects.IsForInstaller(name))
                 continue;
             Files.Add(new UnexplainedFile(name, host, oldTexts.GetValueOrDefault(path, ""), newTexts[path]));
         }
+
+        Files = [.. JoinMovedFiles(Files)];
     }
 
     /// <summary>The version of the ConsulGen that has written the committed bundle.</summary>
@@ -164,6 +166,14 @@ internal sealed class BundleDifference
         ImmutableArray<ChangedFile> AddFiles(Host host, ImmutableArray<ChangedFile> own) =>
             files.Contains(host.BundlePath) ? [.. own.UnionBy(files[host.BundlePath], file => file.Path)] : own;
     }
+
+    /// <summary>A file that moves within its host's directory of the bundle stays in its place on the host.</summary>
+    private static IEnumerable<UnexplainedFile> JoinMovedFiles(List<UnexplainedFile> files) =>
+        from file in files
+        group file by (file.Host?.BundlePath, file.Path) into places
+        let joined = places.Aggregate((a, b) => a with { Old = a.Old + b.Old, New = a.New + b.New })
+        where places.Count() == 1 || joined.Old != joined.New
+        select joined;
 
     /// <summary>The <see cref="Host.BundlePath"/> of the host that has this file, if a host has it.</summary>
     private static string GetHostDirectory(string path) => string.Join('/', path.Split('/').Take(3));

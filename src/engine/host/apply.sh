@@ -128,7 +128,9 @@ postpone_unless_safe() {
     if may_begin_change $interruption; then return 0; fi
     pending_action=restart
     if [[ $interruption == reload ]]; then pending_action=reload; fi
-    warn "a $pending_action isn't safe now: $obstacle. Try again later. To $pending_action anyway, use --restart."
+    local down=''
+    if [[ $role == server && $interruption == restart ]]; then down=$(describe_down_servers); fi
+    warn "a $pending_action isn't safe now: $obstacle.$down Try again later. To $pending_action anyway, use --restart."
     release_lock_if_held
 }
 

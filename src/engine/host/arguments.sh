@@ -8,7 +8,9 @@ parse_arguments() {
     subcommand=${1-}
     case $subcommand in
         check) allowed_options+=(restart repair keyring admit diff) ;;
-        apply) allowed_options+=(restart restart-when-safe restart-in-turn repair keyring admit backup keep-rollback) ;;
+        apply)
+            allowed_options+=(restart restart-when-safe restart-in-turn repair keyring admit backup keep-rollback retry)
+            ;;
         firewall) allowed_options+=(admit) ;;
         remove) allowed_options+=(dry-run) ;;
         rollback | admit | fence | reset | stop | start | drain | undrain | restart | halt | reboot) ;;

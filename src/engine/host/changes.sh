@@ -53,7 +53,7 @@ apply_changes() {
 # Ends the script, which rolls back. Later runs then refuse the same export.
 fail_change() {
     local message=$1
-    note_failed_export "$message"
+    if note_failed_export "$message"; then message+=$'\n'$TRY_AGAIN; fi
     fail "$message"
 }
 

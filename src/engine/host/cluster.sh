@@ -15,6 +15,7 @@ catalog_services=()    # the services that the catalog has for this node
 declare -A critical=() # the set of NODE/SERVICE that have a critical check
 other_instances=0      # the results of count_other_instances
 healthy_instances=0
+silent_voters=()       # the other voters that the last check of the quorum couldn't count
 
 # Prints the agent's token. The export's is preferred, because the installed one may have been revoked.
 read_newest_agent_token() {
@@ -58,6 +59,23 @@ read_raft_servers() {
             'Last Index') raft_servers+="$status $is_healthy $value $name"$'\n' ;;
         esac
     done <<<"$reply"
+}
+
+# Prints a sentence about the other servers that are down, after a space, or nothing if it knows of none.
+# Autopilot soon drops a dead server from Raft, so this also asks gossip.
+describe_down_servers() {
+    local name type names=("${silent_voters[@]}") obstacle reply text
+    if call_cluster members -status 'failed|left|leaving'; then
+        while read -r name _ _ type _; do
+            if [[ $type == server ]] && ! contains "$name" "${names[@]}"; then names+=("$name"); fi
+        done <<<"$reply"
+    fi
+    printf -v text ', %s' "${names[@]}"
+    if ((${#names[@]} == 1)); then
+        echo " ${text#, } is down."
+    elif ((${#names[@]} > 1)); then
+        echo " ${text#, } are down."
+    fi
 }
 
 is_leader() {

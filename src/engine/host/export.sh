@@ -22,6 +22,7 @@
 #   old_data_dir, removed_files, secrets_conf, state_dir, undo_archive, unit, version
 
 readonly COPY_AGAIN='Copy the whole export again. Nothing was changed.'
+readonly TRY_AGAIN='Fix the inventory, and export again. If you have repaired this host instead, add --retry.'
 
 export_checksum='' # the checksum of export.conf at the start of the run. A tool can replace that file at any time.
 
@@ -180,24 +181,24 @@ Fetch the latest secrets, and export again without --new-cluster."
 }
 
 # Remembers that this export was rolled back. Tools repeat install.sh, and each attempt would restart the service twice.
+# Returns false if the export may simply be repeated.
 note_failed_export() {
     local cause=$1
     # A first installation has no record (installed[node] is empty), and may always be repeated.
-    [[ ${conf[is_export]-} && ${installed[node]-} ]] || return 0
-    if [[ -e $undo_archive && ${changed_files[*]}${removed_files[*]} ]]; then
-        cause=$(hide_secrets "${cause%%$'\n'*}")
-        printf '%s\n' "export=$export_checksum" "cause=$cause" >"$state_dir/$unit.failed"
-    fi
+    [[ ${conf[is_export]-} && ${installed[node]-} ]] || return 1
+    [[ -e $undo_archive && ${changed_files[*]}${removed_files[*]} ]] || return 1
+    cause=$(hide_secrets "${cause%%$'\n'*}")
+    printf '%s\n' "export=$export_checksum" "cause=$cause" >"$state_dir/$unit.failed"
 }
 
 # Fails if note_failed_export has noted this same export. Its renewed certificates are installed first.
 refuse_failed_export() {
     local -A failed=()
-    [[ ${conf[is_export]-} && ! ${option[force]-} ]] || return 0
+    [[ ${conf[is_export]-} && ! ${option[force]-}${option[retry]-} ]] || return 0
     read_settings "$state_dir/$unit.failed" failed
     if [[ ${failed[export]-} == "$export_checksum" ]]; then
         install_only_renewed_certificates
         fail "this export has failed before, and was rolled back: ${failed[cause]-}
-Fix the inventory, and export again. To try the same files again, add --force."
+$TRY_AGAIN"
     fi
 }

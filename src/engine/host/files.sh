@@ -152,8 +152,8 @@ fill_in_app_tokens() {
         fi
         read_text "$host_dir/secrets/app:$name" token
         if [[ $token ]]; then secrets[app:$name]=${token%$'\n'}; fi
-        read_text "${source_of[$path]}" text
-        [[ $text == *@token@* ]] || continue # In an export, the file has its token already.
+        has_input_file "templates$path" || continue # Files without a token are in rootfs.
+        read_text "$host_dir/templates$path" text
         [[ $token ]] || fail "$host_dir lacks the token of $name. $(describe_how_to_get_secrets)"
         source_of[$path]=$work_dir/app:$name:${path##*/}
         printf %s "${text//@token@/"${secrets[app:$name]}"}" >"${source_of[$path]}"

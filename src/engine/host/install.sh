@@ -31,6 +31,7 @@
 #   --diff             check: show the differences of files
 #   --restart-when-safe  apply: restart, roll back or change health checks only while the cluster can spare the host
 #   --restart-in-turn  apply: restart a server if the others have a quorum. Run it on one server at a time
+#   --retry            apply: try an export again that has failed here, and was rolled back
 #   --backup           apply: also save a backup, unless one has worked with these files
 #   --keep-rollback    apply: keep the old files for rollback
 #   --dry-run          remove: only show whether the host is installed

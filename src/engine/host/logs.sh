@@ -1,6 +1,6 @@
 # Reads the log of the service (Consul or a load balancer), and finds the line that explains a failure.
 #
-# Globals read: conf (install.conf), proxy_error, service
+# Globals read: conf (install.conf), proxy_error, service, sysctl_error
 
 # The subcommand log.
 run_log() {
@@ -80,6 +80,9 @@ describe_unit_failure() {
     local name=$1
     if [[ $name == nginx.service && $proxy_error ]]; then
         echo "$name failed: $proxy_error"
+        return
+    elif [[ $name == systemd-sysctl.service ]]; then
+        echo "the kernel rejects a setting: $sysctl_error"
         return
     fi
     echo "$name failed: $(describe_log "$(journalctl -u "$name" --since "-$((SECONDS + 2))s" -o cat --no-pager)")"

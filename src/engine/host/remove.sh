@@ -4,6 +4,7 @@
 #   root (the path prefix of an image), failed_unit, has_service_manager, node, old_data_dir, service_manager, state_dir
 
 run_remove() {
+    refuse_removal_of_copy
     use_installed_service_or_exit
     refuse_harmful_removal
     if [[ ${option[dry-run]-} ]]; then
@@ -17,6 +18,13 @@ run_remove() {
         [[ ! $failed_unit ]] || fail "it is removed, but $(describe_unit_failure "$failed_unit")"
         report_summary removed
     fi
+}
+
+# Without a record, the run would report "not installed", although the agent of a copy runs on.
+refuse_removal_of_copy() {
+    [[ ! ${installed[node]-}${option[porcelain]-} && -e $state_dir/$unit.started ]] || return 0
+    fail "only setup.sh has set up this host. Nothing was changed.
+Stop and disable its units, and delete the files that $state_dir/$unit.copied lists."
 }
 
 # dnsmasq may not start again without our file.

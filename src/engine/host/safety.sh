@@ -16,7 +16,7 @@
 #   process (PID:START_TIME of the running service), changed_checks, export_conf, has_service_manager, healthy_before,
 #   healthy_instances, holds_restart_lock, lock_index, other_instances, raft_servers, role, running_version, reply,
 #   undo_notes (what an unfinished change has noted for its rollback), version
-# Globals set: obstacle (why the host must wait), other_lease_start, other_lock_holder
+# Globals set: obstacle (why the host must wait), other_lease_start, other_lock_holder, silent_voters
 
 readonly QUEUE_SECONDS=360 # how long to wait for other hosts. That is enough to see the lease of a dead host end.
 
@@ -119,15 +119,17 @@ can_spare_services() {
 has_quorum_without_agent() {
     local fresh_index=$1 expected_voters=${export_conf[voters]}
     local status is_healthy index name voters=0 others=0 is_healthy_voter=''
+    silent_voters=()
     read_raft_servers || return 1
     while read -r status is_healthy index name; do
         [[ $status == @(leader|voter) ]] || continue
         voters=$((voters + 1))
-        [[ $is_healthy == true ]] || continue
         if [[ $name == "${export_conf[node_name]}" ]]; then
-            is_healthy_voter=1
-        elif ((index >= fresh_index)); then
+            if [[ $is_healthy == true ]]; then is_healthy_voter=1; fi
+        elif [[ $is_healthy == true ]] && ((index >= fresh_index)); then
             others=$((others + 1))
+        else
+            silent_voters+=("$name")
         fi
     done <<<"$raft_servers"
     # If this server is a healthy voter, compute the quorum from the expected number of voters, which is stricter.

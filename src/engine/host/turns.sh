@@ -3,7 +3,7 @@
 # restart lock, main.sh uses --restart-when-safe instead, which also protects their services.
 #
 # Globals read: export_conf, planned_action, reply, role
-# Globals set: obstacle (why the host must wait), cluster_token, pending_action
+# Globals set: obstacle (why the host must wait), cluster_token, pending_action, silent_voters
 
 readonly GOSSIP_SECONDS=10 # how long gossip takes to notice that one of a few servers hangs
 readonly REJOIN_SECONDS=120
@@ -24,7 +24,7 @@ postpone_unless_others_have_quorum() {
         return 0
     fi
     pending_action=restart
-    warn "a restart isn't safe now: $obstacle. To restart anyway, use --restart."
+    warn "a restart isn't safe now: $obstacle.$(describe_down_servers) To restart anyway, use --restart."
 }
 
 # Sets reply to the output of `consul info`, and cluster_token to a token that may read it.
@@ -38,7 +38,7 @@ read_agent_info() {
 # A voter counts if gossip calls it alive, and its port for Raft accepts a connection.
 others_have_quorum() {
     local configuration voters others=0 name tags voter address
-    cluster_token=''
+    cluster_token='' silent_voters=()
     reaches_leader && read_agent_info || return 1
     if [[ $reply =~ commit_index\ =\ ([0-9]+) ]]; then commit_index=${BASH_REMATCH[1]}; fi
     # Raft's configuration looks like [{Suffrage:Voter ID:UUID Address:10.0.0.1:8300} ...].
@@ -51,7 +51,11 @@ others_have_quorum() {
         [[ $configuration =~ $voter ]] || continue
         address=${BASH_REMATCH[1]}/${BASH_REMATCH[2]}
         # shellcheck disable=SC2016 # The inner shell expands it.
-        if timeout 3 "$BASH" --norc -c ': <>"/dev/tcp/$0"' "$address" 2>/dev/null; then others=$((others + 1)); fi
+        if timeout 3 "$BASH" --norc -c ': <>"/dev/tcp/$0"' "$address" 2>/dev/null; then
+            others=$((others + 1))
+        else
+            silent_voters+=("$name")
+        fi
     done <<<"$reply"
     obstacle="the quorum is $((voters / 2 + 1)) of $voters servers, and only $others would be left"
     ((others > voters / 2))

@@ -4,7 +4,7 @@
 #   dedicated  The unit exists only for our files, like a proxy. It stops when they are removed.
 #   shared     The unit belongs to another package, like a DNS resolver. It restarts when our files are removed.
 #              nginx only ever reloads.
-#   oneshot    The unit only applies its files, and doesn't stay active.
+#   oneshot    systemd-sysctl, which applies its files at boot. The script runs its program for our files only.
 #
 # Globals read: installed (the record of the last run), option (the command line),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image), has_service_manager,
@@ -12,6 +12,7 @@
 # Globals set: conf (install.conf), stale_units (the units to restart), changed_files
 
 failed_unit='' # the unit that restart_shared_units couldn't start again
+sysctl_error='' # what apply_kernel_settings couldn't set
 
 # The subcommand firewall installs and loads only the firewall's rules.
 run_firewall() {
@@ -154,9 +155,22 @@ start_extra_unit() {
     local name=$1
     if [[ $name == "$unit-firewall.service" ]]; then
         load_firewall
+    elif [[ $name == systemd-sysctl.service ]]; then
+        apply_kernel_settings
     else
         systemctl enable --quiet "$name" && restart_extra_unit "$name"
     fi &>/dev/null
+}
+
+# A restart of systemd-sysctl would apply all files again, and undo what programs such as Docker have set since boot.
+apply_kernel_settings() {
+    local line sysctl_files=()
+    # In a rollback, conf is the record, whose lines also end with EFFECT PATH.
+    while IFS= read -r line; do
+        if [[ $line =~ (^|\ )systemd-sysctl\.service\ (/.*\.conf)$ ]]; then sysctl_files+=("${BASH_REMATCH[2]}"); fi
+    done <<<"${conf[file]-}"
+    [[ ${sysctl_files[*]} ]] || return 0 # Without an argument, the program applies all files.
+    sysctl_error=$(PATH=/usr/lib/systemd:/lib/systemd systemd-sysctl "${sysctl_files[@]}" 2>&1)
 }
 
 restart_extra_unit() {

@@ -147,6 +147,47 @@ public sealed class ExportTests : IDisposable
         Assert.Contains("0 files written, 0 deleted", Export().Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void it_names_a_dropped_host_and_keeps_what_removes_it_until_it_comes_back()
+    {
+        CreateSecrets();
+        Export();
+        _directory.Write("prod.yml", Regex.Replace(Text, @".*web2:.*\n", ""));
+
+        Assert.Matches(@"has web2\..*\n  tar .*/\.removed/web2'? .* ssh root@10\.0\.1\.2 .* remove", Export().Error);
+        Assert.DoesNotContain("web2", Export().Error, StringComparison.Ordinal);
+        Assert.Contains("node=web2", File.ReadAllLines(_directory["export/.removed/web2/install.conf"]));
+        Assert.Equal(2, Directory.GetFiles(_directory["export/.removed/web2"]).Length);
+
+        _directory.Write("prod.yml", Text);
+        Assert.Equal(0, Export().ExitCode);
+        Assert.False(Directory.Exists(_directory["export/.removed/web2"]));
+    }
+
+    [Fact]
+    public void a_host_that_others_manage_now_is_not_to_be_removed()
+    {
+        CreateSecrets();
+        Export();
+        _directory.Write("prod.yml", Text.Replace("web2: {", "web2: { managed: false,", StringComparison.Ordinal));
+
+        var ran = Export();
+
+        Assert.Equal(0, ran.ExitCode);
+        Assert.DoesNotContain("remove", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "To deploy, run: consulgen apply ")]
+    [InlineData("deploy: { hosts: external, api: 'https://consul.example.org' }", "ansible-playbook -i ")]
+    public void its_last_line_leads_to_the_way_of_the_readme(string deploy, string command)
+    {
+        _directory.Write("prod.yml", Text + deploy);
+        CreateSecrets();
+
+        Assert.Contains(command, Export().Error.TrimEnd().Split('\n')[^1], StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("web1/install.conf", "someone has edited: web1/install.conf")]
     [InlineData("web2/install.sh", "no export wrote")]

@@ -69,17 +69,24 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
 
     /// <summary>The paths of all files on the machine.</summary>
     public IEnumerable<string> Files =>
-        Directory
-            .EnumerateFiles(RootFs, "*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 })
-            .Select(f => LocalPath.WithSlashes(f[RootFs.Length..]))
+        Roots
+            .SelectMany(
+                root => Directory.EnumerateFiles(root, "*", Everything),
+                (root, file) => LocalPath.WithSlashes(file[root.Length..])
+            )
             .Order(StringComparer.Ordinal);
+
+    private static EnumerationOptions Everything => new() { RecurseSubdirectories = true, AttributesToSkip = 0 };
 
     /// <summary>The paths without names and numbers.</summary>
     private string Shape => Numbers().Replace(string.Join('\n', Files).Replace(Name, "", StringComparison.Ordinal), "");
 
     private string DirectoryPath => ExampleBundles.PathOf($"{Bundle}/hosts/{Datacenter}/{Name}");
 
-    private string RootFs => Path.Join(DirectoryPath, "rootfs");
+    private IEnumerable<string> Roots =>
+        new[] { "rootfs", HostFile.TemplateDirectory }
+            .Select(name => Path.Join(DirectoryPath, name))
+            .Where(Directory.Exists);
 
     public static BundleHost Of(string key) => All.Single(h => h.Key == key);
 
@@ -87,7 +94,8 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
     public static TheoryData<string> With(Func<string, bool> file) =>
         [.. Samples.Where(h => h.Files.Any(file)).Select(h => h.Key)];
 
-    public string Read(string path) => File.ReadAllText(Path.Join(RootFs, path));
+    public string Read(string path) =>
+        File.ReadAllText(Roots.Select(root => Path.Join(root, path)).Single(File.Exists));
 
     /// <summary>The file as <see cref="Install"/> writes it: an app's file has the made-up token.</summary>
     public string WithToken(string path) =>

@@ -30,7 +30,7 @@ public sealed class LiveReadmeTests
             $"""
             {Prepare}
             {string.Join('\n', topology.ExternalServices.Select(StartOnOwnMachine))}
-            {Regex.Match(readme, "`(consulgen apply [^`]+)` then deploys").Groups[1].Value} --yes --new-cluster
+            {Block(readme, "Deploy").TrimEnd()} --yes --new-cluster
             add_host prometheus 10.255.0.1
             on prometheus 'groupadd --system prometheus'
             {Regex.Match(prometheus?.Text ?? "", "(?s)```sh\n(.*?)```").Groups[1].Value}
@@ -49,41 +49,40 @@ public sealed class LiveReadmeTests
             """;
     }
 
-    [ConditionalTheory(Needs.Lab, "rsync", "git", "dig", "script")]
-    [ConsulSince("1.7.3", "ha-lb")]
-    [ConsulSince("1.7.3", "init")]
+    [ConditionalTheory(Needs.Lab, "git", "dig", "jq", "script")]
+    [ConsulSince("1.7.3")]
     [Trait("Category", "Deployment")]
-    public void a_copy_starts_a_cluster(string version, string name) =>
-        FollowReadme(name, ReadInventory(version, name), "TOOL=rsync");
+    public void the_readme_starts_and_changes_a_cluster(string version) =>
+        Follow("readme", "init", ReadInventory(version, "init"));
 
-    [ConditionalTheory(Needs.Lab, "rsync", "git", "dig", "script", "supervisord")]
-    [ConsulSince("1.7.3", "one-host", "rsync")]
-    [ConsulSince("1.7.3", "supervisor", "rsync")]
-    [ConsulSince("1.7.3", "two-agents", "rsync")]
-    [ConsulSince("1.7.3", "external", "rsync")]
-    [ConsulSince("1.7.3", "ha-lb", "ansible")]
-    [ConsulSince("1.7.3", "init", "ansible")]
-    [ConsulSince("1.7.3", "supervisor", "ansible")]
-    public void a_copy_starts_other_clusters(string version, string name, string tool) =>
-        FollowReadme(name, ReadInventory(version, name), $"TOOL={tool}");
+    [ConditionalTheory(Needs.Lab, "git", "dig", "jq", "script", "supervisord")]
+    [ConsulSince("1.7.3", "ha-lb")]
+    [ConsulSince("1.7.3", "one-host")]
+    [ConsulSince("1.7.3", "supervisor")]
+    [ConsulSince("1.7.3", "two-agents")]
+    [ConsulSince("1.7.3", "external")]
+    public void the_readme_starts_and_changes_other_clusters(string version, string name) =>
+        Follow("readme", name, ReadInventory(version, name), "RESTARTS=1");
 
-    [ConditionalTheory(Needs.Lab, "rsync", "git", "dig", "script", "supervisord")]
-    [ConsulSince("1.7.3", "ha-lb", "playbook")]
-    [ConsulSince("1.7.3", "ha-lb", "apply")]
-    [ConsulSince("1.7.3", "init", "playbook")]
-    [ConsulSince("1.7.3", "init", "apply")]
-    [ConsulSince("1.7.3", "one-host", "playbook")]
-    [ConsulSince("1.7.3", "one-host", "apply")]
-    [ConsulSince("1.7.3", "supervisor", "playbook")]
-    [ConsulSince("1.7.3", "supervisor", "apply")]
-    [ConsulSince("1.7.3", "two-agents", "playbook")]
-    [ConsulSince("1.7.3", "two-agents", "apply")]
-    [ConsulSince("1.7.3", "external", "playbook")]
-    public void a_copied_cluster_gets_changes(string version, string name, string tool)
-    {
-        var inventory = ReadInventory(version, name);
-        FollowReadme(name, tool == "playbook" ? MakeExternal(name, inventory) : inventory, $"CHANGE_WITH={tool}");
-    }
+    [ConditionalTheory(Needs.Lab, "git", "dig", "jq", "script")]
+    [ConsulSince("1.7.3")]
+    public void the_readme_of_external_hosts_starts_and_changes_a_cluster(string version) =>
+        Follow("readme", "init", MakeExternal(ReadInventory(version, "init")), "RESTARTS=1");
+
+    [ConditionalTheory(Needs.Lab, "rsync", "git", "dig", "jq", "script")]
+    [ConsulSince("1.7.3")]
+    [Trait("Category", "Deployment")]
+    public void a_copy_starts_a_cluster(string version) =>
+        Follow("readme-copy", "ha-lb", ReadInventory(version, "ha-lb"));
+
+    [ConditionalTheory(Needs.Lab, "rsync", "git", "dig", "jq", "script", "supervisord")]
+    [ConsulSince("1.7.3", "init")]
+    [ConsulSince("1.7.3", "one-host")]
+    [ConsulSince("1.7.3", "supervisor")]
+    [ConsulSince("1.7.3", "two-agents")]
+    [ConsulSince("1.7.3", "external")]
+    public void a_copied_cluster_gets_changes(string version, string name) =>
+        Follow("readme-copy", name, ReadInventory(version, name), "CHANGES=1");
 
     [ConditionalTheory(Needs.Lab, "rsync")]
     [ConsulSince("1.7.3")]
@@ -100,8 +99,8 @@ public sealed class LiveReadmeTests
     [ConsulSince("1.7.3")]
     public void no_copy_locks_a_machine(string version) => Lab.RunScenario("copies", version, name: "external");
 
-    private static void FollowReadme(string name, string inventory, string variable) =>
-        Lab.Run(name, inventory, $"{variable} bash {Shell.Word(Repository.PathOf("tests/lab/scenarios/readme.sh"))}");
+    private static void Follow(string scenario, string name, string inventory, string variable = "") =>
+        Lab.Run(name, inventory, $"{variable} bash {Shell.Word($"{Lab.Scenarios}/{scenario}.sh")}");
 
     private static string ReadInventory(string version, string name)
     {
@@ -114,18 +113,12 @@ public sealed class LiveReadmeTests
         return Regex.Replace(inventory, "version: [0-9.]+", "version: " + version);
     }
 
-    /// <summary>With ACLs, <c>apply</c> must write the tokens. This leaves the hosts to the playbook.</summary>
-    private static string MakeExternal(string name, string inventory) =>
-        name switch
-        {
-            "one-host" => inventory + "deploy: { hosts: external, api: 'http://172.26.42.229:8500', allow_http: true }",
-            "supervisor" => inventory + "deploy: { hosts: external, api: 'http://192.168.1.1:8500', allow_http: true }",
-            "init" => inventory
-                .Replace("tls: true", "tls: { https: true }", StringComparison.Ordinal)
-                .Replace("\nagent:", "\nagent:\n  addresses: { https: 0.0.0.0 }", StringComparison.Ordinal)
-                + "deploy: { hosts: external, api: 'https://10.0.0.1:8501' }",
-            _ => inventory,
-        };
+    /// <summary>Leaves the hosts of <c>init</c>'s inventory to the playbook.</summary>
+    private static string MakeExternal(string inventory) =>
+        inventory
+            .Replace("tls: true", "tls: { https: true }", StringComparison.Ordinal)
+            .Replace("\nagent:", "\nagent:\n  addresses: { https: 0.0.0.0 }", StringComparison.Ordinal)
+        + "deploy: { hosts: external, api: 'https://10.0.0.1:8501' }\n";
 
     private static string Initialize()
     {

@@ -30,15 +30,9 @@ public sealed partial class SharedMachineTests
             built++;
             var machines = compilation.Topology.Hosts.ToDictionary(h => h.BundlePath, h => h.Address);
             var files = bundle
-                .Files.Where(f => f.Path.Contains("/rootfs/", StringComparison.Ordinal))
-                .Select(f => (DirectoryPath: f.Path[..f.Path.IndexOf("/rootfs/", StringComparison.Ordinal)], File: f))
-                .Select(f =>
-                    (
-                        Machine: machines[f.DirectoryPath],
-                        Path: f.File.Path[(f.DirectoryPath.Length + "/rootfs".Length)..],
-                        f.File.Text
-                    )
-                )
+                .Files.Select(f => (Parts: f.Path.Split('/', 5), f.Text))
+                .Where(f => f.Parts is [_, _, _, "rootfs" or HostFile.TemplateDirectory, _])
+                .Select(f => (Machine: machines[string.Join('/', f.Parts[..3])], Path: "/" + f.Parts[4], f.Text))
                 .Distinct()
                 .ToList();
 

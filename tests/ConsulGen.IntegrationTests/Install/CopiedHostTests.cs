@@ -93,16 +93,27 @@ public sealed class CopiedHostTests : IDisposable
         }
     }
 
+    [ConditionalFact(Needs.LinuxHost)]
+    public void remove_does_not_call_a_host_without_a_record_uninstalled()
+    {
+        _host.Write("/var/lib/consulgen/consul.started", "");
+
+        var ran = _host.Call("remove");
+
+        Assert.Equal(1, ran.ExitCode);
+        Assert.Contains("only setup.sh has set up this host", ran.Error, StringComparison.Ordinal);
+    }
+
     private static IEnumerable<string> ListLines(ProgramResult ran, params string[] keys)
     {
         Assert.True(ran.ExitCode == 0, ran.Error);
         return ran.Out.Split('\n').Where(line => keys.Contains(line.Split(' ')[0])).Order(StringComparer.Ordinal);
     }
 
-    /// <summary>Does what the function <c>own</c> of <c>setup.sh</c> does.</summary>
+    /// <summary>Notes the files that <c>setup.sh</c> lists, as it does.</summary>
     private void NoteCopiedFiles()
     {
-        var lines = Regex.Matches(File.ReadAllText(_host.HostDirectory + "/setup.sh"), @"(?m)^own \S+ \S+ (.*\n)");
+        var lines = Regex.Matches(File.ReadAllText(_host.HostDirectory + "/setup.sh"), @"(?m)^0\d+ \S+ (.*\n)");
         _host.Write("/var/lib/consulgen/consul.copied", string.Concat(lines.Select(line => line.Groups[1].Value)));
     }
 }

@@ -340,6 +340,21 @@ public sealed class CheckTests : IDisposable
     }
 
     [ConditionalFact("git")]
+    public void a_file_that_an_earlier_version_had_in_rootfs_stays_on_its_host()
+    {
+        const string Host = "output/shop/hosts/dc1/web1";
+        _repository.Write(Shop, Inventory + "      apps: { vault: {} }\n");
+        Consulgen(0, "build " + Shop);
+        Directory.Move(_repository[$"{Host}/templates/etc/consul-apps"], _repository[$"{Host}/rootfs/etc/consul-apps"]);
+        var manifest = File.ReadAllText(_repository["output/shop/manifest.json"]);
+        _repository.Write("output/shop/manifest.json", manifest.Replace("web1/templates/", "web1/rootfs/"));
+        Commit();
+        Consulgen(0, "build " + Shop);
+
+        Assert.DoesNotContain("consul-apps", Consulgen(0, "plan --base HEAD " + Shop));
+    }
+
+    [ConditionalFact("git")]
     public void the_pattern_that_ignores_a_missing_file_is_named()
     {
         _repository.Write(".gitignore", "*.json\n!manifest.json\n");

@@ -4,6 +4,9 @@ public class ReadmeTests
 {
     private const string Servers = "servers: { hosts: { \"s[1:3]\": { address: \"10.0.0.[1:3]\" } } }";
 
+    private const string Secure = "gossip: true\ntls: true\nacl: true\n";
+    private const string External = "deploy: { hosts: external, api: 'https://consul.example.org' }\n";
+
     private const string Ingress =
         "services: { g: { kind: ingress-gateway } }\nconfig_entries: [{ kind: proxy-defaults, name: global, config: "
         + "{ protocol: http } }, { kind: ingress-gateway, name: g, listeners: [{ port: 8080, protocol: http, services: "
@@ -28,9 +31,32 @@ public class ReadmeTests
             .Split('\n')
             .Where(l => l.StartsWith("## ", StringComparison.Ordinal));
         Assert.Equal(
-            ["Members", "What runs on the hosts", "Deploy", "Change", "Verify", "Roll back"],
+            ["Members", "What runs on the hosts", "Deploy", "Change", "Use your own tools", "Verify", "Roll back"],
             titles.Select(title => title[3..])
         );
+    }
+
+    [Fact]
+    public void by_default_it_deploys_with_apply_on_each_day()
+    {
+        var text = Readme($"dc1: {{ {Servers} }}", Secure);
+
+        Assert.Equal(["consulgen apply inventory.yml\n"], ListBlocks(text, "Deploy"));
+        Assert.Equal(["consulgen apply inventory.yml\n"], ListBlocks(text, "Change"));
+        Assert.DoesNotContain("ansible-playbook", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void external_hosts_have_one_block_for_the_first_start_and_a_failed_command_stops_each_block()
+    {
+        var text = Readme($"dc1: {{ {Servers} }}", Secure + External);
+
+        var (start, later) = (Assert.Single(ListBlocks(text, "Deploy")), ListBlocks(text, "Change"));
+        Assert.Matches("(?s)^consulgen secrets .* --new-cluster &&.*playbook.*consulgen apply", start);
+        Assert.Matches("(?s)^consulgen apply .*consulgen export .*playbook", later[0]);
+        Assert.Contains("install.sh remove", later[1], StringComparison.Ordinal);
+        Assert.All(later, block => Assert.DoesNotContain("--new-cluster", block, StringComparison.Ordinal));
+        Assert.All(later.Append(start), block => Assert.DoesNotMatch("(?<!&&)\n.", block));
     }
 
     [Fact]
@@ -168,6 +194,12 @@ public class ReadmeTests
         const string Open = "b: { address: 10.0.0.2 }, c: { address: 10.0.0.3 }";
         var text = Readme($"dc1: {{ servers: {{ hosts: {{ {Closed}, {Open} }} }} }}");
         Assert.Contains("ssh root@10.0.0.2 'set -e\n  consul members", text, StringComparison.Ordinal);
+    }
+
+    private static List<string> ListBlocks(string readme, string title)
+    {
+        var section = Regex.Match(readme, $"(?s)\n## {title}\n(.*?)\n## ").Groups[1].Value;
+        return [.. Regex.Matches(section, "(?s)```sh\n(.*?)```").Select(match => match.Groups[1].Value)];
     }
 
     private static string Readme(string datacenters, string others = "") =>

@@ -1,6 +1,6 @@
 namespace ConsulGen.Tests.Install;
 
-/// <summary>What a copy of <c>rootfs</c> needs. The lab's <c>readme.sh</c> starts such hosts.</summary>
+/// <summary>What a copy of <c>rootfs</c> needs. The lab's <c>readme-copy.sh</c> starts such hosts.</summary>
 public sealed class CopiedRootfsTests
 {
     private const string Host = "hosts/dc1/s1/";
@@ -44,12 +44,58 @@ public sealed class CopiedRootfsTests
 
         var expected =
             from match in Regex.Matches(files[Host + "install.conf"], @"(?m)^(?:secret_)?file=(\S+ \S+) (\S+) \S+ (.*)")
-            select $"own {match.Groups[1].Value}:{match.Groups[2].Value} {Shell.Word(match.Groups[3].Value)}";
+            select $"{match.Groups[1].Value}:{match.Groups[2].Value} {match.Groups[3].Value}";
         Assert.Equal(6, expected.Count());
         Assert.Equal(
-            expected.Append("own 0640 root:consul /etc/consul.d/secrets.json").Order(),
-            files[Setup].Split('\n').Where(line => line.StartsWith("own ", StringComparison.Ordinal)).Order()
+            expected.Append("0640 root:consul /etc/consul.d/secrets.json").Order(),
+            files[Setup].Split('\n').Where(line => line.StartsWith('0')).Order()
         );
+    }
+
+    [Theory]
+    [InlineData("tls: true, gossip: true", "/etc/consul.d/tls", "")]
+    [InlineData("apps: { vault: {} }", "/etc/consul-apps /etc/consul-apps/vault", "")]
+    [InlineData("consul: { config_dir: /opt/app/consul/config }", "", "/opt/app /opt/app/consul")]
+    [InlineData("consul: { config_dir: /etc/shop }", "", "/etc/shop")]
+    [InlineData("files: { a: { dest: /usr/local/lib/checks/a, text: a } }", "", "/usr/local/lib/checks")]
+    [InlineData("files: { a: { dest: /etc/shop/a, text: a, mode: '0600' } }", "", "")]
+    [InlineData("files: { a: { dest: /etc/sudoers.d/a, text: a } }", "", "")]
+    [InlineData("files: { a: { dest: /root/.ssh/a, text: a } }", "", "")]
+    public void setup_opens_the_directories_that_a_strict_umask_closes(string settings, string own, string shared)
+    {
+        var script = Build(settings)[Setup];
+
+        Assert.Equal(own, Regex.Match(script, @"(?m)^chmod go\+rx (.*) #").Groups[1].Value);
+        Assert.Equal(shared, Regex.Match(script, "(?m)^for path in (.*); do").Groups[1].Value);
+    }
+
+    [Theory]
+    [InlineData("tls: false", "")]
+    [InlineData("dns_forward: dnsmasq", "restarts dnsmasq.service")]
+    [InlineData("files: { a: { dest: /etc/sysctl.d/a.conf, text: 'vm.swappiness=1' } }", "changes kernel settings")]
+    [InlineData("consul: { service_manager: supervisor }", "")]
+    public void setup_has_no_function_and_its_header_says_what_it_restarts(string settings, string effect)
+    {
+        var script = Build(settings)[Setup];
+
+        Assert.DoesNotContain("()", script, StringComparison.Ordinal);
+        Assert.StartsWith("# For 10.0.0.1, a server ", script.Split('\n')[2], StringComparison.Ordinal);
+        Assert.Equal(effect, Regex.Match(script, @"(?m)^# Its first run (.*)\.$").Groups[1].Value);
+        Assert.Equal(effect.Contains("restarts", StringComparison.Ordinal), Regex.IsMatch(script, "ctl restart"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void a_file_that_lacks_its_token_is_beside_rootfs(bool vendor)
+    {
+        var inventory = Inventory("acl: true, gossip: true, tls: true, apps: { vault: {} }");
+
+        var files = Inputs.Build(inventory, vendor: vendor).Files;
+
+        var own = files.Where(file => file.Path.StartsWith(Host, StringComparison.Ordinal));
+        var file = Assert.Single(own, file => file.Text.Contains("@token@", StringComparison.Ordinal));
+        Assert.Equal(Host + "templates/etc/consul-apps/vault/consul.hcl", file.Path);
     }
 
     [Theory]
@@ -115,8 +161,8 @@ public sealed class CopiedRootfsTests
     }
 
     [Theory]
-    [InlineData("client1", 110)]
-    [InlineData("server1", 175)]
+    [InlineData("client1", 125)]
+    [InlineData("server1", 185)]
     public void a_host_of_init_is_short_enough_to_review(string host, int maxLines)
     {
         using var scratch = new ScratchDirectory();

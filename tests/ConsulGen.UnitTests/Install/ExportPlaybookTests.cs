@@ -19,7 +19,9 @@ public sealed class ExportPlaybookTests
             .Topology;
 
         var export = new HostExport(topology, new BundleFile("install.sh", ""));
-        var list = ExportPlaybook.ListFiles([.. topology.Hosts], export).Single(file => file.Path == "inventory.yml");
+        var origin = new ExportOrigin([], [], "consulgen export", ApplyCommand: null);
+        var files = ExportPlaybook.ListFiles([.. topology.Hosts], export, origin, outdated: _ => false);
+        var list = files.Single(file => file.Path == "inventory.yml");
 
         Assert.Equal(["b", "a"], Regex.Matches(list.Text, @"(?m)^    (\w+):").Select(match => match.Groups[1].Value));
     }

@@ -195,7 +195,7 @@ public sealed class AnsibleHabitTests
         Assert.Equal(0, Tool.Run("build", directory[inventory], "-o", directory["output"]).ExitCode);
 
         var readme = File.ReadAllText(directory["output/prod/README.md"]);
-        Assert.Contains($"`consulgen apply {inventory}`", readme, StringComparison.Ordinal);
+        Assert.Contains($"\nconsulgen apply {inventory}\n", readme, StringComparison.Ordinal);
         Assert.Contains($"consulgen_secrets={secrets}\n", readme, StringComparison.Ordinal);
     }
 }

@@ -255,8 +255,9 @@ class World(Clock):
         files, effects = {}, {}
         for line in conf.get("file", []) + conf.get("secret_file", []):
             *_, effect, path = line.split(" ", 4)
-            if f"rootfs{path}" in archive:
-                files[path], effects[path] = archive[f"rootfs{path}"], effect
+            for source in (f"templates{path}", f"rootfs{path}"):
+                if source in archive:
+                    files[path], effects[path] = archive[source], effect
         secrets = {
             name[8:]: content.decode().strip() for name, content in archive.items() if name.startswith("secrets/")
         }

@@ -1,5 +1,6 @@
 # shellcheck shell=bash source=common.sh
-# setup.sh gives a new agent its data directory, but none of others, and no second one. For external.yml.
+# setup.sh gives a new agent its data directory, but none of others, and no second one. It fails if the agent
+# can't work. For external.yml.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 # The copy has no secrets, so the script ends before it starts anything.
@@ -25,3 +26,16 @@ title 'after a start, a missing or empty directory is a missing disk'
 leaves 'touch /var/lib/consulgen/consul.started' missing
 leaves 'mkdir /opt/consul' 'root 755'
 leaves 'mv /var/lib/consulgen/consul.{started,state}' missing
+
+title 'it fails if the agent has no directory'
+succeeds consulgen secrets "$INVENTORY" -o "$HOME/secrets" --new-cluster
+succeeds consulgen export "$INVENTORY" server1 -o "$HOME/export" --secrets "$HOME/secrets"
+rsync -rcK "$HOME/export/server1/rootfs/" root@server1:/
+fails 'cannot write to /opt/consul' on server1 sh <hosts/dc1/server1/setup.sh
+on server1 'rm /var/lib/consulgen/consul.state && mkdir -p /opt/consul/bin'
+fails 'cannot write to /opt/consul' on server1 sh <hosts/dc1/server1/setup.sh
+
+title 'it fails if the agent does not run'
+on server1 'rmdir /opt/consul/bin && install /dev/stdin /usr/local/bin/consul' <<<$'#!/bin/sh\necho broken; exit 1'
+fails 'consul.service: Failed' on server1 sh <hosts/dc1/server1/setup.sh
+on server1 '! test -e /var/lib/consulgen/consul.started'

@@ -14,8 +14,6 @@ copy_files() { rsync -rcK --chmod=Da+rx,Du+w,Dgo-w --rsync-path='umask 022; rsyn
 
 copy() { copy_files "$1" && on "$1" sh <"$hosts/$1/setup.sh"; } # HOST
 
-is_new() { on "$1" sh -s is-new <"$hosts/$1/setup.sh"; } # HOST
-
 run_apply() { succeeds consulgen apply prod.yml --yes --prune-all "$@" </dev/null; }
 
 has_owners() {
@@ -28,18 +26,17 @@ grep -vFx 'deploy: { vendor: true }' "$INVENTORY" >base.yml
 write_inventory
 on server1 'install -D /dev/stdin /usr/local/bin/consul' <"$HOME/consul/$(consul_version)/consul"
 
-title 'a load balancer that has only the files is set up, unless setup.sh has failed there'
-is_new lb1
-copy_files lb1
-[[ ! $(is_new lb1 && echo new) ]]
+title 'setup.sh can be repeated after a failure'
 on lb1 'echo broken >/etc/nginx/conf.d/broken.conf'
 fails nginx copy lb1
-is_new lb1
 on lb1 'rm /etc/nginx/conf.d/broken.conf && systemctl reset-failed'
 copy lb1
 
 title 'an existing account stays, and files get their owners in the directories of other users'
 on server1 'useradd --system --uid 555 --user-group consul && install -d -o nobody /etc/app.d'
+on server1 'systemd-run --quiet --unit other python3 -m http.server 8500 && until ss -Hltn | grep -q :8500; do :; done'
+fails 'address already in use' copy server1
+on server1 'systemctl stop other'
 copy server1
 eventually on server1 consul kv put before x
 has_owners
@@ -77,7 +74,7 @@ run_apply
 
 title 'a copied data_dir starts no empty cluster, and apply moves the data'
 write_inventory "agent: { $agent, data_dir: /srv/consul }"
-copy server1
+fails 'cannot write to /srv/consul' copy server1
 on server1 'systemctl restart consul; sleep 3; ! test -e /srv/consul && ! pgrep -x consul'
 run_apply
 eventually has_key server1 before

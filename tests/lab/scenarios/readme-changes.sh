@@ -1,36 +1,22 @@
-# shellcheck shell=bash source=common.sh disable=SC2154 # readme.sh sets the variables.
-# A part of readme.sh: the usual changes of a cluster that a copy has started, with the playbook or with `apply`.
+# shellcheck shell=bash source=readme-common.sh disable=SC2154 # readme-common.sh sets the variables.
+# A part of readme.sh and readme-copy.sh: the usual changes of a cluster, with the README's commands. With RESTARTS=1,
+# also changes that restart agents, or fail.
 
 mv inventory.yml base.yml
 name=$(basename output/*)
-servers=$(grep -lx role=server "$described"/hosts/*/*/install.conf | wc -l)
 datacenter=$(read_setting "$first" datacenter)
-# Otherwise, the `apply` that writes the tokens would leave nothing for the playbook to do.
-[[ $CHANGE_WITH == apply || ! -d output/$name/cluster ]] || grep -q 'hosts: external' base.yml
 
-write_inventory() { # LINE...
-    printf '%s\n' 'extends: base.yml' "name: $name" "$@" >inventory.yml
-    succeeds consulgen build inventory.yml
-}
+write_inventory() { printf '%s\n' 'extends: base.yml' "name: $name" "$@" >inventory.yml; } # LINE...
 
-deploy_change() { # [OPTION OF the playbook...]
-    if [[ $CHANGE_WITH == apply || -d output/$name/cluster ]]; then
-        succeeds consulgen apply inventory.yml --yes --prune-all --accept unknown-inventory
-        never_says 'was lost'
-    fi
-    [[ $CHANGE_WITH == playbook ]] || return 0
-    succeeds consulgen export inventory.yml -o export
-    succeeds run_playbook "$@"
-}
+deploy_change() { succeeds follow_step Change 1; }
 
-list_services() { # Not through DNS, for which some examples have no token.
-    local url header
-    url=$(read_setting "$first" api)/v1/catalog/services
-    header="X-Consul-Token: $(cat "secrets/$name/management.token" 2>/dev/null || :)"
-    on_host "$first" "curl -fsS -H @- $url" <<<"$header"
+run_playbook() { # [OPTION...]: with a team's own names for the machines, and a user with sudo
+    local ip
+    sed -n 's/^address=//p' "$described"/hosts/*/*/install.conf | sort -u | while read -r ip; do
+        echo "machine-${ip//[.:]/-}.example.org ansible_host=$ip ansible_user=deploy"
+    done >"$HOME/machines.ini"
+    ansible-playbook -i "$HOME/machines.ini" export/install.yml "$@" </dev/null
 }
-has_service() { [[ $(list_services) == *"\"$1\""* ]]; } # NAME
-lacks_service() { has_service consul && ! has_service "$1"; }
 
 title 'a new service and another log level restart nothing'
 processes=$(list_agent_processes)
@@ -39,47 +25,83 @@ service='port: 81'
 if [[ $(read_setting "$first" agent_token) == management.token ]]; then
     service+=", token: { secret: $(read_setting "$first" secret | grep -v gossip) }"
 fi
-write_inventory "services: { added: { $service } }" 'agent: { log_level: warn }'
-if [[ $CHANGE_WITH == playbook ]]; then
-    succeeds consulgen export inventory.yml -o export
-    succeeds run_playbook --check --diff
-    says 'would be reloaded'
-    on_host "$first" "! grep -rq added $config_dir"
-fi
+settings=("services: { shop: { $service } }" 'agent: { log_level: warn }')
+write_inventory "${settings[@]}"
+succeeds bash -c "$(print_section Change | grep -oP '\Qconsulgen plan\E[^`]+')"
+says shop
 deploy_change
-eventually has_service added
+eventually resolves shop "${agents[@]}"
 [[ $(list_agent_processes) == "$processes" ]]
-
-title 'a removed service, a setting that restarts, and a log file'
-settings='agent: { disable_coordinates: true, log_file: "/var/log/consul-${node_name}/consul.log" }'
-write_inventory "$settings"
-if [[ $CHANGE_WITH == playbook ]] && ((servers < 3)); then
-    succeeds consulgen export inventory.yml -o export
-    fails consulgen_force_restart=true run_playbook
-    [[ $(list_agent_processes) == "$processes" ]]
-    deploy_change -e consulgen_force_restart=true
-else
-    deploy_change
-fi
-eventually lacks_service added
-for host in "${agents[@]}"; do on_host "$host" "grep -rq . /var/log/consul-${host##*/}"; done
 
 title 'a new client'
 address=$(read_setting "$first" address) address=${address%.*}.250
-write_inventory "$settings" "datacenters: { $datacenter: { clients: { hosts: { added: { address: $address } } } } }"
+write_inventory "${settings[@]}" \
+    "datacenters: { $datacenter: { clients: { hosts: { added: { address: $address } } } } }"
 add_host added "$address" "${agents[-1]}/rootfs" # With these files, the machine answers the checks of services.
 if [[ $(read_setting "$first" service_manager) == supervisor ]]; then on added 'systemctl enable --now supervisor'; fi
-mkdir "$described/hosts/$datacenter/added"
-printf '%s\n' "address=$address" "$(grep -E '^(binary|version)=' "$first/install.conf")" \
-    >"$described/hosts/$datacenter/added/install.conf"
-agents+=("$described/hosts/$datacenter/added")
+mkdir -p "$HOME/added"
+printf '%s\n' "address=$address" "$(grep -E '^(binary|version)=' "$first/install.conf")" >"$HOME/added/install.conf"
+agents+=("$HOME/added")
 install_consul "${agents[-1]}"
 deploy_change
 eventually is_complete
+eventually resolves shop "${agents[@]}"
 
-if [[ $CHANGE_WITH == playbook ]]; then
-    title 'a second run changes nothing'
+title 'a removed client'
+if is_external; then host=added address=$address succeeds follow_step Change 2; fi
+write_inventory "${settings[@]}"
+unset 'agents[-1]'
+deploy_change
+on added '! pgrep -f "^[^ ]*consul agent"'
+eventually is_complete
+eventually resolves shop "${agents[@]}"
+eventually resolves consul "${servers[@]}"
+
+if is_external; then
+    title "a second run changes nothing, with the team's own Ansible inventory"
     succeeds run_playbook
     never_says 'changed=[1-9]'
-    on_host "$first" '! ls -d /tmp/ansible.* 2>/dev/null'
+    on_host "$first" '! ls -d /tmp/tmp.* 2>/dev/null'
+fi
+
+if [[ ${RESTARTS-} ]]; then
+    title 'a removed service, a setting that restarts, and a log file'
+    restarting='disable_coordinates: true, log_file: "/var/log/consul-${node_name}/consul.log"'
+    write_inventory "agent: { $restarting }"
+    processes=$(list_agent_processes)
+    if ! is_external; then
+        deploy_change
+    elif ((${#servers[@]} < 3)); then
+        fails consulgen_force_restart=true follow_step Change 1
+        [[ $(list_agent_processes) == "$processes" ]]
+        succeeds run_playbook -e consulgen_force_restart=true
+    else
+        succeeds answer y consulgen apply inventory.yml
+        succeeds consulgen export inventory.yml -o export
+        succeeds run_playbook --check --diff
+        says 'consul needs a restart' '+disable_coordinates'
+        [[ $(list_agent_processes) == "$processes" ]]
+        on_host "${servers[-1]}" "systemctl stop $unit"
+        fails "${servers[-1]##*/} is down" run_playbook
+        on_host "${servers[-1]}" "systemctl start $unit"
+        eventually is_complete
+        succeeds run_playbook
+    fi
+    eventually resolves shop
+    for host in "${agents[@]}"; do on_host "$host" "grep -rq . /var/log/consul-${host##*/}"; done
+fi
+
+if [[ ${RESTARTS-} ]] && is_external; then
+    title 'after a rollback and a repair of the host, the playbook tries again'
+    client=${agents[${#servers[@]}]}
+    on_host "$client" 'systemd-run --quiet --unit other python3 -m http.server 8653'
+    write_inventory "agent: { $restarting }" \
+        "datacenters: { $datacenter: { clients: { agent: { ports: { dns: 8653 } } } } }"
+    fails consulgen_retry=true follow_step Change 1
+    on_host "${agents[-1]}" "! grep -rq 8653 $config_dir"
+    on_host "$client" 'systemctl stop other'
+    fails 'has failed before' run_playbook
+    succeeds run_playbook -e consulgen_retry=true
+    on_host "${agents[-1]}" "grep -rq 8653 $config_dir"
+    eventually is_complete
 fi

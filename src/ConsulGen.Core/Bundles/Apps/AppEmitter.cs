@@ -43,11 +43,14 @@ public sealed record AppFile(App App, HostFile File, string Action)
                 var path = $"{app.DirectoryOn(agent)}/{name}";
                 var text = AppTemplates.RenderFile(app, name, variables, templates);
                 var isOwn = app.OwnFiles.ContainsKey(name);
-                var file = new HostFile(path, text);
+                var file = new HostFile(path, text)
+                {
+                    HasPlaceholder = text.Contains(App.TokenMark, StringComparison.Ordinal),
+                };
                 // Only an Envoy has a unit. Its file belongs to root, and other files with secrets to the app's user.
                 if (ExtraUnit.ForApp(app, agent) is { } unit)
                     file = file with { Mode = "0600", ExtraUnit = unit };
-                else if (isOwn || text.Contains(App.TokenMark, StringComparison.Ordinal))
+                else if (isOwn || file.HasPlaceholder)
                     file = file with { Mode = "0400", Owner = app.User };
                 var action = (value as MapValue)?.Text("action") ?? "restart";
                 if (text.Length > 0)

@@ -38,9 +38,10 @@ internal sealed class FinishedFiles(Agent agent, Topology topology, Dictionary<s
 
         foreach (var (app, file, _) in AppFile.ListFor(agent, topology))
         {
-            var parts = files["rootfs" + file.Path].Text.Split(App.TokenMark);
-            if (parts.Length > 1)
-                yield return Create(file.Path, string.Join(ReadSecret(app.SecretName), parts));
+            if (!file.HasPlaceholder)
+                continue;
+            var parts = files[file.PathInBundle].Text.Split(App.TokenMark);
+            yield return Create(file.Path, string.Join(ReadSecret(app.SecretName), parts));
         }
     }
 

@@ -12,10 +12,10 @@ namespace ConsulGen.Core.Bundles;
 /// <param name="installScript"><c>install.sh</c>, which each host gets.</param>
 public sealed class HostExport(Topology topology, BundleFile installScript)
 {
-    private readonly ILookup<string, Host> _hostsByName = topology.DeployedHosts.ToLookup(
-        host => host.Name,
-        StringComparer.OrdinalIgnoreCase
-    );
+    /// <summary>Removes a host. It runs there, and reads <c>install.sh</c> and <c>install.conf</c> from tar.</summary>
+    public const string RemoveCommand = "cd \"$(mktemp -d)\" && tar -xf - && bash install.sh remove && rm -r \"$PWD\"";
+
+    private readonly ExportNames _names = new(topology);
 
     /// <summary>Leaves out optional hosts and pools, which may have no running machine.</summary>
     private readonly ILookup<(string Datacenter, string Service), string> _hostNamesByService = (
@@ -25,9 +25,11 @@ public sealed class HostExport(Topology topology, BundleFile installScript)
         select (Key: (agent.Datacenter, service.Name), Host: agent.Name)
     ).ToLookup(instance => instance.Key, instance => instance.Host);
 
-    /// <summary>The host's name. If several datacenters have that name, a dot and the datacenter follow.</summary>
-    public string DirectoryOf(Host host) =>
-        _hostsByName[host.Name].Skip(1).Any() ? $"{host.Name}.{host.Datacenter}" : host.Name;
+    /// <summary>Whether the bundle has <c>cluster/</c>, which only <c>apply</c> writes into Consul.</summary>
+    public static bool NeedsApply(Topology topology) => ClusterEmitter.HasFiles(topology);
+
+    /// <inheritdoc cref="ExportNames.DirectoryOf"/>
+    public string DirectoryOf(Host host) => _names.DirectoryOf(host);
 
     /// <summary>Whether only install.sh can finish the host's files, because one needs a secret of the host.</summary>
     public bool NeedsInstallScript(Host host) =>
@@ -67,14 +69,15 @@ public sealed class HostExport(Topology topology, BundleFile installScript)
         var own = secrets.Where(secret => secret.Key != SecretFiles.ManagementToken).Select(secret => secret.Value);
         var files = ListPublicFiles(host).Append(DescribeSecrets(host, clusterId, own)).ToDictionary(file => file.Path);
         var finished = host is Agent agent ? new FinishedFiles(agent, topology, values).List(files).ToList() : [];
-        List<BundleFile> all = [.. files.Values.ExceptBy(finished.Select(file => file.Path), file => file.Path)];
+        List<BundleFile> all = [.. files.Values];
         all.Add(DescribeExport(host, all, secrets, finished));
         all.AddRange(values.Select(value => new BundleFile(value.Key, value.Value)).Concat(finished));
         var directory = DirectoryOf(host);
         return all.ConvertAll(file => file with { Path = $"{directory}/{file.Path}" });
     }
 
-    private IEnumerable<BundleFile> ListPublicFiles(Host host)
+    /// <summary>The host's files without secrets, by their paths in its directory.</summary>
+    public IEnumerable<BundleFile> ListPublicFiles(Host host)
     {
         foreach (var file in new HostPart(host, topology).Files)
         {

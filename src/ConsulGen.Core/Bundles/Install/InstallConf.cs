@@ -29,8 +29,7 @@ internal static class InstallConf
         Set(text, "ca", api?.Ca);
         Set(text, "cert", api?.Client?.Certificate);
         Set(text, "key", api?.Client?.Key);
-        // An agent opens its API last, so that port shows that it has started. Without one, use the gossip port.
-        Set(text, "listens", api?.Port ?? $"{agent.Ports.SerfLan.Number}");
+        Set(text, "listens", GetLastPort(agent, api));
         Set(text, "restart_hash", RestartHash.Compute(agent));
         var unit = files.Find(f => f.Directives is not null);
         Set(text, "unit_file", unit?.Path);
@@ -91,6 +90,9 @@ internal static class InstallConf
             Set(text, "restart_secret", name);
         AppendSources(text, agent, copies);
     }
+
+    /// <summary>The port that shows that an agent has started: its API, which it opens last, or else gossip.</summary>
+    public static string GetLastPort(Agent agent, HttpApi? api) => api?.Port ?? $"{agent.Ports.SerfLan.Number}";
 
     /// <summary>Where <c>install.sh</c> finds a secret, below the host's directory.</summary>
     public static string PathOf(Host host, SecretCopy copy) =>

@@ -26,6 +26,12 @@ internal static class ProxyConf
         return List(balancer, balancers, balancers.SelectMany(one => ListForBalancer(one, topology)), files);
     }
 
+    /// <summary>Whether the file works only if nginx.conf includes it, directly or through another of ours.</summary>
+    public static bool IsIncludedByNginx(HostFile file, Host host) =>
+        file.Kind == FileKind.Site
+        || (file.Kind == FileKind.Proxy && file.Path is NginxEmitter.StreamFile)
+        || (file.Kind == FileKind.Proxy && file.Path == NginxEmitter.IncludeFile(host));
+
     private static IEnumerable<(string Name, string? Value)> List(
         Host host,
         IEnumerable<Host> hosts,
@@ -37,14 +43,9 @@ internal static class ProxyConf
         [
             .. ofBalancers,
             .. hosts.SelectMany(other => ListForSite(other, files)),
-            .. files.Where(IsIncludedByNginx).Select(file => ("nginx_file", file.Path)),
+            .. files.Where(file => IsIncludedByNginx(file, host)).Select(file => ("nginx_file", file.Path)),
         ];
         return lines.Distinct().OrderBy(line => line.Name, StringComparer.Ordinal);
-
-        bool IsIncludedByNginx(HostFile file) =>
-            file.Kind == FileKind.Site
-            || (file.Kind == FileKind.Proxy && file.Path is NginxEmitter.StreamFile)
-            || (file.Kind == FileKind.Proxy && file.Path == NginxEmitter.IncludeFile(host));
     }
 
     private static IEnumerable<(string Name, string? Value)> ListForBalancer(LoadBalancer balancer, Topology topology)

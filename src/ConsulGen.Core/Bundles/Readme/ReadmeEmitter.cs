@@ -31,6 +31,9 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
     private readonly Topology _managed = topology.Managed;
     private readonly RequiredSecrets _secrets = topology.RequiredSecrets;
 
+    /// <summary>The agents that register external services, by their paths in the bundle.</summary>
+    private readonly HashSet<string> _registrars = [.. topology.ExternalServices.Select(one => one.Agent.BundlePath)];
+
     /// <summary>A package of the operating system, and the hosts that require it.</summary>
     public sealed record Package(string Name, string Hosts) : ITemplateModel;
 
@@ -84,9 +87,6 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
 
     public bool HasSecrets => !_secrets.IsEmpty;
 
-    /// <summary>Whether no agent starts without its secrets. A team's own service manager doesn't check.</summary>
-    public bool RequiresSecrets => HasSecrets && _managed.DistinctAgents.All(a => a.Install.ServiceCommands.IsEmpty);
-
     /// <summary>The directory of secrets.</summary>
     public string Secrets
     {
@@ -127,14 +127,41 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
     public bool HasHosts => topology.DeployedHosts.Any();
 
     /// <summary>Whether <c>consulgen apply</c> installs those hosts.</summary>
-    public bool HasSshHosts => topology.SshHosts.Any();
+    public bool HasSshHosts { get; } = topology.SshHosts.Any();
 
-    /// <summary>Null if a copy of <c>rootfs</c> can't deploy the hosts.</summary>
-    public CopySteps? Copy { get; } = CopySteps.IsPossible(topology) ? new(topology) : null;
+    /// <summary>Null if a copy of <c>rootfs</c> can't start the hosts.</summary>
+    public ExampleCopy? ExampleCopy => field ??= ExampleCopy.Find(topology);
 
-    /// <summary>Where the units expect Consul.</summary>
+    /// <summary>Where the units expect Consul, on the hosts on which no deployment installs it.</summary>
     public IEnumerable<string> Binaries =>
-        _managed.DistinctConfigs.Where(a => a.IsDeployed).Select(a => a.Install.Binary).Distinct();
+        _managed
+            .DistinctConfigs.Where(a => a.IsDeployed && (!HasSshHosts || a.Install.Method == InstallMethod.External))
+            .Select(a => a.Install.Binary)
+            .Distinct();
+
+    /// <summary>Whether <c>apply</c> needs a directory with Consul's binaries.</summary>
+    public bool HasLocalBinaries => topology.SshHosts.Any(h => h is Agent { Install.Method: InstallMethod.Local });
+
+    /// <summary>
+    /// The hosts to install before the first tokens exist, because clients need theirs to get a certificate. Empty if
+    /// all hosts can start together.
+    /// </summary>
+    public IEnumerable<string> FirstHosts =>
+        HasAcls && _managed.DistinctConfigs.Any(agent => agent.IsDeployed && agent.Automatic.RequestsCertificate)
+            ? topology.DeployedHosts.Where(h => h.Role != Role.Client).Select(new ExportNames(topology).DirectoryOf)
+            : [];
+
+    /// <inheritdoc cref="HostExport.RemoveCommand"/>
+    public string RemoveCommand { get; } = HostExport.RemoveCommand;
+
+    /// <summary>The directories whose files nginx.conf must include at its top.</summary>
+    public IEnumerable<string> NginxIncludes =>
+        topology
+            .DeployedHosts.OfType<LoadBalancer>()
+            .Where(balancer => balancer.Kind == BalancerSoftware.Nginx && !balancer.Listeners.IsEmpty)
+            .Select(NginxEmitter.IncludeFile)
+            .Select(file => file[..file.LastIndexOf('/')])
+            .Distinct();
 
     public bool HasAcls => _secrets.Clusters.Any(c => c.ManagementToken is not null);
 
@@ -142,20 +169,7 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
     public string? ApiToken => topology.AclDefinitions.ApiTokens.FirstOrDefault()?.Name;
 
     /// <summary>The paths that the README explains, as far as this bundle has them.</summary>
-    public IEnumerable<string> Parts
-    {
-        get
-        {
-            (string Path, bool Exists)[] parts =
-            [
-                ("secrets.json", _managed.DistinctAgents.Any(a => a.IsDeployed && SecretSplit.HasSecretService(a))),
-                ("cluster", ClusterEmitter.HasFiles(topology)),
-                ("prometheus/rules", topology.Monitoring is { Alerts: true }),
-                ("grafana", topology.Monitoring is { Dashboard: true }),
-            ];
-            return parts.Where(part => part.Exists).Select(part => part.Path);
-        }
-    }
+    public List<string> Parts => field ??= [.. ListParts()];
 
     public IEnumerable<HostProgram> Programs => HostProgram.List(topology);
 
@@ -219,6 +233,22 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
 
     public IEnumerable<Check> Checks => _managed.Datacenters.Select(CreateCheck).OfType<Check>();
 
+    private IEnumerable<string> ListParts()
+    {
+        (string Path, bool Exists)[] parts =
+        [
+            ("secrets.json", _managed.DistinctAgents.Any(a => a.IsDeployed && SecretSplit.HasSecretService(a))),
+            (HostFile.TemplateDirectory, _managed.DistinctAgents.Any(HasPlaceholders)),
+            ("cluster", ClusterEmitter.HasFiles(topology)),
+            ("prometheus/rules", topology.Monitoring is { Alerts: true }),
+            ("grafana", topology.Monitoring is { Dashboard: true }),
+        ];
+        return parts.Where(part => part.Exists).Select(part => part.Path);
+
+        bool HasPlaceholders(Agent agent) =>
+            agent.IsDeployed && agent.Acl.IsOn && AppFile.ListFor(agent, topology).Any(app => app.File.HasPlaceholder);
+    }
+
     private Check? CreateCheck(Datacenter datacenter)
     {
         var agent = ConsulCommand.FirstWithApi(datacenter.Agents);
@@ -235,7 +265,7 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
         );
     }
 
-    private static IEnumerable<string> ListPackages(Host host)
+    private IEnumerable<string> ListPackages(Host host)
     {
         if (host is LoadBalancer balancer)
             yield return balancer.Listeners.IsEmpty ? balancer.Software : balancer.Kind.Packages;
@@ -245,7 +275,9 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
             yield return "openssl";
         if (host is LoadBalancer { Vip: not null })
             yield return "keepalived";
-        if (host is Agent { IsServer: true } or { Pool: not null })
+        // Without SSH, the engine runs on no host.
+        var runsEngine = HasSshHosts && (host.Role == Role.Server || _registrars.Contains(host.BundlePath));
+        if (runsEngine || host.Pool is not null)
             yield return "Python 3";
         if (host is Agent waiting && ApiWait.IsRequired(waiting))
             yield return "curl";

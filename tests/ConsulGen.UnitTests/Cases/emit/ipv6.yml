@@ -20,7 +20,7 @@
 # snapshot prometheus: */consul.scrape.yml#node:."n-north-s1|zone:."rack-d */consul.rules.yml#^#|absent\(
 # snapshot prometheus: prometheus/*.shared.yml#^#
 # snapshot readme: README.md#^<!--|^##.(Members|Connect|Envoy)|^\|.`(unbound|dnsmasq|six)
-# snapshot readme: !README.md#^flowchart prometheus/README.md README.md#^..rsync
+# snapshot readme: !README.md#^flowchart prometheus/README.md README.md#^rsync
 # snapshot dashboard: grafana/*#"expr":."count.by..datacenter,.node
 header: Owned by the platform team.
 consul:

@@ -1,5 +1,5 @@
 # keepalived has no port to check, and nginx gets no stream block.
-# snapshot: */lb1/*/keepalived.conf */lb1/setup.sh#^own
+# snapshot: */lb1/*/keepalived.conf */lb1/setup.sh#^0
 consul: { version: 1.21.4 }
 datacenters:
   dc1:
