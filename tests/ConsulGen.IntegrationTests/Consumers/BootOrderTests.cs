@@ -78,9 +78,8 @@ public class BootOrderTests
     private static IEnumerable<List<(string Path, string Text)>> ListUnits(Topology topology) =>
         topology
             .Hosts.Select(host =>
-                BundleBuilder
-                    .PlacedFiles(host, topology)
-                    .Where(file => file.Path.Contains("/systemd/system/", StringComparison.Ordinal))
+                new HostPart(host, topology)
+                    .Placed.Where(file => file.Path.Contains("/systemd/system/", StringComparison.Ordinal))
                     .Select(file => (file.Path, file.Content.Text))
                     .ToList()
             )

@@ -163,9 +163,8 @@ public sealed class RestartSettingsTests
 
     private static string PartOf(Agent agent, Topology topology) =>
         Hash(
-            BundleBuilder
-                .FilesOf(agent, topology)
-                .Single(f => f.Path.EndsWith("/install.conf", StringComparison.Ordinal))
+            new HostPart(agent, topology)
+                .Files.Single(f => f.Path.EndsWith("/install.conf", StringComparison.Ordinal))
                 .Text
         );
 

@@ -77,9 +77,8 @@ public sealed class CommandTests
             {
                 unchanged++;
                 Assert.True(
-                    BundleBuilder
-                        .FilesOf(old[host.BundlePath], plan.Change.Old)
-                        .SequenceEqual(new HostPart(host, plan.Change.New).Files),
+                    new HostPart(old[host.BundlePath], plan.Change.Old)
+                        .Files.SequenceEqual(new HostPart(host, plan.Change.New).Files),
                     $"The files of {host.Name} differ:\n{newText}"
                 );
             }
