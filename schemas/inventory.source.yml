@@ -129,9 +129,20 @@ properties:
     type: [object, "null"]
     properties:
       ansible_inventory:
-        description: "Your Ansible inventory, as for `ansible-playbook -i`. Default: one that ConsulGen generates."
-        type: [string, "null"]
-        examples: [ansible/prod.ini]
+        description: >-
+          Your Ansible inventory, as for `ansible-playbook -i`, or a list of several sources. Default: one that
+          ConsulGen generates.
+        type: [string, array, "null"]
+        items: { type: string }
+        x-words: a path or a list of paths
+        examples: [ansible/prod.ini, [ansible/prod.ini, ansible/groups.yml]]
+      ansible_playbook_dir:
+        description: >-
+          The directory of your playbooks, if its `group_vars` and `host_vars` count, or else `false`. Without this key,
+          `prepare` and `apply` stop if such variables would change a value that the inventory reads.
+        type: [string, boolean, "null"]
+        x-words: a directory, or false
+        examples: [ansible, false]
       secrets:
         description: "The directory of secrets. Default: `secrets/NAME` in the current directory."
         type: [string, "null"]
@@ -447,9 +458,17 @@ definitions:
         examples: [[vault, monitored]]
       hosts_from:
         description: >-
-          Gives the trait to the selected hosts, if a group has taken them from the same file. A host's traits from a
-          file apply in alphabetical order.
+          Gives the trait to the selected hosts, if a group has taken them from the same file.
         $ref: "#/definitions/hosts_from"
+      priority:
+        description: >-
+          If a host gets two traits through hosts_from, and they have different values for one key, the higher priority
+          wins. It is like Ansible's ansible_group_priority.
+        type: [integer, "null"]
+        minimum: -1000000
+        maximum: 1000000
+        default: 0
+        examples: [10]
     additionalProperties: false
 
   acl:
@@ -1150,8 +1169,8 @@ definitions:
         examples: [hosts.json]
       group:
         description: >-
-          A group in the output of `ansible-inventory --list`, with its children. Patterns such as web:!db and web:&eu
-          work too.
+          A group in the output of `ansible-inventory --list`, with its children. Patterns such as web:!db, web:&eu and
+          cache-* work too.
         type: [string, "null"]
         examples: [consul_servers]
       output:

@@ -56,13 +56,12 @@ public record CompiledInventory : ResolvedInput
 
     public override Compilation CompareWith(IEnumerable<Compilation> inventories)
     {
-        var others = inventories
-            .OfType<CompiledInventory>()
-            .Where(other => !Extends(other) && !other.Extends(this))
-            .Select(other => other.Topology)
-            .Where(other => other.Name != Topology.Name && InventoryOverlap.Concerns(Topology, other))
-            .ToList();
-        return others.Count == 0 ? this : Report(Checks.Add(found => InventoryOverlap.Report(Topology, others, found)));
+        var clusters = inventories.OfType<CompiledInventory>().Where(other => other.Topology.Name != Topology.Name);
+        var overlaps = new FindingBag();
+        var unrelated = clusters.Where(other => !Extends(other) && !other.Extends(this));
+        InventoryOverlap.Report(Topology, unrelated.Select(other => other.Topology), overlaps);
+        InventoryOverlap.ReportInherited(Topology, clusters.Where(Extends).Select(other => other.Topology), overlaps);
+        return overlaps.Findings.Count == 0 ? this : Report(Checks.Add(found => found.Add(overlaps)));
     }
 
     public override CompiledInventory FinishChecks() => Checks.Pass is null ? this : Report(Checks.Finish());

@@ -11,6 +11,8 @@ public static class InventoryOverlap
 {
     private const string Rule = "inventories-overlap";
 
+    private const string InheritedRule = "inherited-host";
+
     private const string Wan = "serf_wan";
 
     /// <summary>The keys that list agents to join, with the port that they use.</summary>
@@ -35,8 +37,30 @@ public static class InventoryOverlap
             pair.Own.IsManaged && pair.Other.IsManaged && !Address.IsLoopback(pair.Own.Address)
         );
 
-    /// <summary>Whether <see cref="Report"/> can have a finding about the other inventory.</summary>
-    public static bool Concerns(Topology own, Topology other) => Find(own, other).Any() || FindJoins(own, other).Any();
+    /// <summary>The hosts that both an inventory and its base manage, with the same name and address.</summary>
+    /// <remarks>Pools have no address, and a loopback address doesn't tell which machine is meant.</remarks>
+    private static IEnumerable<Host> FindInherited(Topology own, Topology basis) =>
+        from host in own.Hosts
+        where host is { IsDeployed: true, Address.Length: > 0 } && !Address.IsLoopback(host.Address)
+        join twin in basis.Hosts on (host.BundlePath, host.Address) equals (twin.BundlePath, twin.Address)
+        where twin.IsManaged
+        select host;
+
+    /// <param name="bases">The inventories that it extends, and that are clusters with other names.</param>
+    public static void ReportInherited(Topology topology, IEnumerable<Topology> bases, FindingBag findings)
+    {
+        foreach (var basis in bases)
+            foreach (var hosts in FindInherited(topology, basis).GroupBy(host => host.Span))
+                findings.Add(
+                    InheritedRule,
+                    hosts.Key,
+                    $"{topology.Name} inherits {HostNames.Short(hosts.Select(host => host.Name))} from {basis.Name} "
+                        + "with the same address, so both clusters would deploy to one machine.",
+                    "Move the shared settings to a base without hosts, and extend that in both inventories. Or set "
+                        + $"another `address` in {topology.Name}, or remove the host there with "
+                        + $"`{hosts.First().Name}: null`."
+                );
+    }
 
     /// <summary>Reports the first shared agent for each other inventory, unless only one manages it.</summary>
     public static void Report(Topology topology, IEnumerable<Topology> others, FindingBag findings)

@@ -317,6 +317,8 @@ public static class RuleCatalog
     /// <summary>The rules without a class. The code that reads and resolves the inventory reports them.</summary>
     private static readonly ImmutableArray<RuleDescriptor> ReaderRules =
     [
+        new("absent-group"),
+        new("absent-name-in-template"),
         new("ambiguous-value") { AllowsRendering = true },
         new("ansible-feature"),
         new("config-syntax"),
@@ -324,6 +326,7 @@ public static class RuleCatalog
         new("empty-value"),
         new("encrypted-variable") { AllowsBuild = true },
         new("forbidden-character"),
+        new("inherited-host") { ComparesInventories = true, AllowsBuild = true },
         new("invalid-acl-rule"),
         new("invalid-address"),
         new("invalid-custom-file"),
@@ -351,6 +354,7 @@ public static class RuleCatalog
         new("range-too-large"),
         new("role-differs-from-ansible"),
         new("suppression-without-reason"),
+        new("trait-conflict") { AllowsRendering = true },
         new("trait-cycle"),
         new("undefined-acl-object") { ReportsUndefined = true },
         new("undefined-agent") { ReportsUndefined = true },
@@ -364,6 +368,7 @@ public static class RuleCatalog
         new("unsupported-version"),
         new("unused-file") { ReportsUnused = true },
         new("unused-group") { ReportsUnused = true },
+        new("unused-item-key") { AllowsBuild = true },
         new("unused-setting") { ReportsUnused = true },
         new("unused-suppression") { ReportsUnused = true },
         new("unused-trait") { ReportsUnused = true },

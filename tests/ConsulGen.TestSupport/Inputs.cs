@@ -7,9 +7,16 @@ internal static class Inputs
 {
     private static readonly ConcurrentDictionary<string, ImmutableArray<Finding>> Linted = new(StringComparer.Ordinal);
 
+    /// <summary>For the pages of rules that compare two inventories.</summary>
+    public static readonly SourceText OtherInventory = new(
+        "prod.yml",
+        "name: prod\ndatacenters: { dc1: { servers: { hosts: { node1: { address: 10.0.0.1 } } } } }"
+    );
+
     /// <summary>For the pages of rules, and for cases.</summary>
     private static readonly SourceText[] ExampleFiles =
     [
+        OtherInventory,
         new("with-crlf.ini", "currency=EUR\r\n"),
         new("with-lf.ini", "currency=EUR\n"),
         new("broken.yml", "limit: 6\n  color: red\n"),

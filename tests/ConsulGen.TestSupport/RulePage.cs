@@ -31,15 +31,12 @@ internal sealed partial class RulePage(string path) : ExamplePage(path)
         Lines[0] switch
         {
             "# unmaintained-release" => Inputs.CompileWithAge(yaml),
-            "# inventories-overlap" => Inputs.AllowUndecided(
-                Inputs.Compile(yaml).CompareWith([Inputs.Compile(OtherInventory)])
+            "# inventories-overlap" or "# inherited-host" => Inputs.AllowUndecided(
+                Inputs.Compile(yaml).CompareWith([Inputs.CompileFiles([Inputs.OtherInventory], "prod")])
             ),
             var title when Inputs.IsAboutDecision(title[2..]) => Inputs.CompileExactly(yaml),
             _ => Inputs.Compile(yaml),
         };
-
-    private const string OtherInventory =
-        "name: prod\ndatacenters: { dc1: { servers: { hosts: { node1: { address: 10.0.0.1 } } } } }";
 
     /// <summary>Findings as on the pages, without the path.</summary>
     public static string Render(IEnumerable<Finding> findings)

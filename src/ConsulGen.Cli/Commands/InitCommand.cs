@@ -23,8 +23,8 @@ internal sealed class InitOptions : CommandOptions
     )]
     public string? Preset { get; set; }
 
-    [Option("from", MetaValue = "PATH", HelpText = "Take the hosts and groups from this Ansible inventory.")]
-    public string? From { get; set; }
+    [Option("from", MetaValue = "PATH", HelpText = "Take the hosts from this Ansible inventory. You can repeat it.")]
+    public IEnumerable<string> From { get; set; } = [];
 
     [Option("servers", MetaValue = "GROUP", HelpText = "With --from: the group of the servers. Default: by its name.")]
     public string? Servers { get; set; }
@@ -56,8 +56,8 @@ internal static class InitCommand
             throw new InputException($"{path} already exists. Name another file, such as: consulgen init staging.yml");
         if (!NamePatterns.IsNode(Path.GetFileNameWithoutExtension(path)))
             throw new InputException($"The cluster can't be named after {path}. {NamePatterns.NodeHelp}");
-        return options.From is { } from
-            ? CreateFromAnsible(path, from, options.Servers, context)
+        return options.From.Any()
+            ? CreateFromAnsible(path, new([.. options.From]), options.Servers, context)
             : CreateFromPreset(path, options.Preset ?? "ha", context);
     }
 
@@ -65,9 +65,9 @@ internal static class InitCommand
     {
         if (options.Preset is { } name && !Presets.Contains(name))
             throw new InputException($"Unknown preset \"{name}\". {Suggestion.DescribeChoices(name, [.. Presets])}");
-        if (options is { From: not null, Preset: not null })
+        if (options.From.Any() && options.Preset is not null)
             throw new InputException("Use only one of --from and --preset.");
-        if (options is { From: null, Servers: not null })
+        if (!options.From.Any() && options.Servers is not null)
             throw new InputException("--servers names a group of an Ansible inventory. Name that with --from.");
     }
 
@@ -87,15 +87,21 @@ internal static class InitCommand
         return ExitCode.Ok;
     }
 
-    private static int CreateFromAnsible(string path, string from, string? servers, CliContext context)
+    private static int CreateFromAnsible(string path, AnsibleInput ansible, string? servers, CliContext context)
     {
         var directory = InventoryInput.DirectoryOf(path);
         var exportName = Path.GetFileNameWithoutExtension(path) + ".hosts.json";
-        CheckAnsibleInventory(from, directory, context);
-        var export = AnsibleExport.Run(from, vaultPasswordFile: null, context);
+        foreach (var source in ansible.Sources)
+            CheckAnsibleInventory(source, directory, context);
+        ansible = ansible with { PlaybookDirectory = ChoosePlaybookDirectory(ansible, directory, context) };
+        var export = AnsibleExport.Run(ansible, vaultPasswordFile: null, context);
+        var relative = new AnsibleInput([.. ansible.Sources.Select(FromInventory)])
+        {
+            PlaybookDirectory = ansible.PlaybookDirectory is { } playbooks ? FromInventory(playbooks) : null,
+        };
         var starter = CreateStarter(export, servers);
         var text = Fill("from-ansible.yml", path, starter.Version ?? ConsulVersion.Recommended)
-            + starter.WriteHosts(LocalPath.GetRelativePath(directory, from), exportName);
+            + starter.WriteHosts(relative, exportName);
         var input = InventoryFiles.FromText(path, text);
         var inventory = InventoryCompiler.Compile(input, new CompileOptions { ExportHosts = _ => export });
 
@@ -113,6 +119,27 @@ internal static class InitCommand
 
         NoteNextSteps("Check the roles above. Then generate the files, and check the result:", path, context);
         return ExitCode.Ok;
+
+        string FromInventory(string other) => LocalPath.GetRelativePath(directory, other);
+    }
+
+    /// <returns>The only directory with variables beside playbooks. Null if there are none, or several.</returns>
+    private static string? ChoosePlaybookDirectory(AnsibleInput ansible, string directory, CliContext context)
+    {
+        var found = AnsiblePlaybookVariables.FindDirectories(ansible, directory);
+        const string Key = $"deploy.{AnsibleInput.PlaybookKey}";
+        if (found is [var only])
+        {
+            context.Note($"The group_vars and host_vars in {only}/ count too. To ignore them, set {Key} to false.");
+            return only;
+        }
+
+        if (found.Count > 1)
+            context.Error.WriteLine(
+                $"warning: {Sentences.List(found.Select(path => path + "/"))} have group_vars or host_vars, which "
+                    + $"weren't read. Name the one that counts in {Key}, and run `consulgen prepare`."
+            );
+        return null;
     }
 
     /// <param name="directory">That of the new inventory.</param>
@@ -120,13 +147,6 @@ internal static class InitCommand
     {
         if (!Path.Exists(from))
             throw new InputException($"There is no file {from}.");
-        var home = Directory.Exists(from) ? from : InventoryInput.DirectoryOf(from);
-        foreach (var variables in (string[])["group_vars", "host_vars"])
-            if (Directory.Exists(variables) && LinkPolicy.NameOf(home) != LinkPolicy.NameOf("."))
-                context.Error.WriteLine(
-                    $"warning: ./{variables} belongs to your playbooks, and isn't read. If it has addresses or "
-                        + $"roles, move those to {LocalPath.Join(home, variables)}."
-                );
         if (!Directory.Exists(from))
             return;
         if (LinkPolicy.IsBelow(LinkPolicy.NameOf(directory), LinkPolicy.NameOf(from)))

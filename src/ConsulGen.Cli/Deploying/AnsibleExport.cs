@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ConsulGen.Core.Inventories;
 
 namespace ConsulGen.Cli;
 
@@ -9,28 +10,40 @@ internal static class AnsibleExport
     /// <remarks>It adds the names of the variables that come from encrypted files.</remarks>
     /// <param name="vaultPasswordFile">Null for Ansible's own setting.</param>
     /// <exception cref="DeployException">Ansible is missing, or can't read the inventory.</exception>
-    public static string Run(string path, string? vaultPasswordFile, CliContext context)
+    public static string Run(AnsibleInput input, string? vaultPasswordFile, CliContext context)
+    {
+        var result = List(input, vaultPasswordFile, context);
+        if (result.ExitCode != 0)
+            throw new DeployException($"Can't export the hosts of {input}. Nothing was changed.", Explain(result));
+
+        // A warning can mean that Ansible has skipped some hosts.
+        if (result.Error.Length > 0)
+            context.Error.Write($"Ansible says about {input}:\n{result.Error}\n");
+        return AnsibleVaultFiles.MarkVariables(result.Output, input, vaultPasswordFile, context);
+    }
+
+    /// <summary>Runs <c>ansible-inventory --list</c>, and prints nothing.</summary>
+    /// <exception cref="InputException">The directory of the playbooks doesn't exist.</exception>
+    public static ExternalProgram.Result List(AnsibleInput input, string? vaultPasswordFile, CliContext context)
     {
         EngineProcess.RequireUnix("Exporting hosts from Ansible");
+        var playbooks = AnsibleSources.FindPlaybookDirectory(input);
         // ansible-core 2.22 masks parts of what it displays. --output gets the data, and a pipe keeps it off the disk.
-        string[] arguments = ["-i", UserPath.ExpandHome(path), "--list", "--output", "/dev/stdout"];
+        string[] arguments = [.. AnsibleSources.ListArguments(input), "--list", "--output", "/dev/stdout"];
         var start = new ProcessStartInfo("ansible-inventory", arguments);
         start.Environment["ANSIBLE_VERBOSE_TO_STDERR"] = "true";
         // Otherwise, Ansible only warns about an inventory that it can't read.
         start.Environment["ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED"] = "true";
+        // With other values in ansible.cfg, hosts lack variables here that they have in a play.
+        start.Environment["ANSIBLE_INVENTORY_EXPORT"] = "false";
+        start.Environment["ANSIBLE_VARS_PLUGIN_STAGE"] = "all";
         start = VaultPasswords.WithPassword(start, vaultPasswordFile);
-        // Otherwise, Ansible also reads host_vars and group_vars in the current directory. A deployment doesn't.
+        // Without a directory, Ansible reads the variables in the current one.
         var empty = Directory.CreateTempSubdirectory("consulgen-");
-        start.ArgumentList.Add("--playbook-dir=" + empty.FullName);
+        start.ArgumentList.Add("--playbook-dir=" + (playbooks ?? empty.FullName));
         var result = context.Progress.Pause(() => ExternalProgram.Run(start, input: ""));
         empty.Delete(recursive: true);
-        if (result.ExitCode != 0)
-            throw new DeployException($"Can't export the hosts of {path}. Nothing was changed.", Explain(result));
-
-        // A warning can mean that Ansible has skipped some hosts.
-        if (result.Error.Length > 0)
-            context.Error.Write($"Ansible says about {path}:\n{result.Error}\n");
-        return AnsibleVaultFiles.MarkVariables(result.Output, UserPath.ExpandHome(path), vaultPasswordFile, context);
+        return result;
     }
 
     private static string Explain(ExternalProgram.Result result)

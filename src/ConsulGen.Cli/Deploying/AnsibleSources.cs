@@ -1,3 +1,4 @@
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
@@ -16,12 +17,12 @@ internal sealed class AnsibleSources
     private readonly List<string> _paths;
     private readonly GitSession _git;
 
-    private AnsibleSources(CompiledInventory inventory, string ansibleInventory, string output, GitSession git)
+    private AnsibleSources(CompiledInventory inventory, AnsibleInput input, string output, GitSession git)
     {
         _inventory = inventory;
         _output = output;
         _git = git;
-        _paths = [.. ListPaths(ansibleInventory)];
+        _paths = [.. ListPaths(input)];
     }
 
     public string SumFile => _inventory.AnsibleExports[0] + ".sum";
@@ -29,9 +30,33 @@ internal sealed class AnsibleSources
     /// <param name="output">The directory of the bundles.</param>
     /// <returns>Null if no hosts are exported from <c>deploy.ansible_inventory</c>.</returns>
     public static AnsibleSources? Find(CompiledInventory inventory, string output, GitSession git) =>
-        inventory is { Topology.Deploy.AnsibleInventory: { } setting, AnsibleExports.IsEmpty: false }
-            ? new AnsibleSources(inventory, UserPath.Resolve(setting)!, output, git)
+        inventory is { Topology.Deploy.Ansible: { } input, AnsibleExports.IsEmpty: false }
+            ? new AnsibleSources(inventory, input, output, git)
             : null;
+
+    /// <summary>The options that give these sources to a program of Ansible.</summary>
+    public static IEnumerable<string> ListArguments(AnsibleInput input) =>
+        input.Sources.SelectMany(source => new[] { "-i", UserPath.ExpandHome(source) });
+
+    /// <summary>The directories whose <c>group_vars</c> and <c>host_vars</c> Ansible reads.</summary>
+    public static IEnumerable<string> ListHomes(AnsibleInput input) =>
+        input
+            .Sources.Select(UserPath.ExpandHome)
+            .Select(source => Directory.Exists(source) ? source : InventoryInput.DirectoryOf(source))
+            .Concat(input.PlaybookDirectory is { } playbooks ? [UserPath.ExpandHome(playbooks)] : [])
+            .Distinct();
+
+    /// <summary>The full path of <c>deploy.ansible_playbook_dir</c>. Null if the inventory names none.</summary>
+    /// <exception cref="InputException">It doesn't exist, which Ansible would ignore.</exception>
+    public static string? FindPlaybookDirectory(AnsibleInput input)
+    {
+        if (input.PlaybookDirectory is not { } written)
+            return null;
+        var path = UserPath.ExpandHome(written);
+        return Directory.Exists(path)
+            ? Path.GetFullPath(path)
+            : throw new InputException($"{path} is no directory. Correct `deploy.{AnsibleInput.PlaybookKey}`.");
+    }
 
     /// <summary>The files that have changed since a commit, and that no export has read since.</summary>
     /// <returns>Paths from the current directory, in ordinal order.</returns>
@@ -131,11 +156,11 @@ internal sealed class AnsibleSources
 
     private static string FromCurrentDirectory(string path) => LocalPath.GetRelativePath(".", path);
 
-    /// <summary>The inventory, the variables that Ansible reads beside it, and the targets of their links.</summary>
-    private static IEnumerable<string> ListPaths(string inventory)
+    /// <summary>The sources, the variables that Ansible reads with them, and the targets of their links.</summary>
+    private static IEnumerable<string> ListPaths(AnsibleInput input)
     {
-        var directory = Directory.Exists(inventory) ? inventory : InventoryInput.DirectoryOf(inventory);
-        foreach (var path in VariableDirectories.Select(name => LocalPath.Join(directory, name)).Prepend(inventory))
+        var variables = ListHomes(input).SelectMany(_ => VariableDirectories, LocalPath.Join);
+        foreach (var path in input.Sources.Select(UserPath.ExpandHome).Concat(variables))
         {
             yield return path;
             if (new FileInfo(path).LinkTarget is { } target)

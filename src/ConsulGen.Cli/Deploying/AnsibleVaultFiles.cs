@@ -11,25 +11,25 @@ namespace ConsulGen.Cli;
 internal static partial class AnsibleVaultFiles
 {
     /// <summary>Returns the export with the list that <see cref="EncryptedVariables"/> reads.</summary>
-    /// <param name="inventory">Ansible's inventory: a file or a directory.</param>
     /// <param name="passwordFile">Null for Ansible's own setting.</param>
     /// <exception cref="DeployException">A file can't be decrypted.</exception>
-    public static string MarkVariables(string export, string inventory, string? passwordFile, CliContext context)
+    public static string MarkVariables(string export, AnsibleInput input, string? passwordFile, CliContext context)
     {
-        var home = Directory.Exists(inventory) ? inventory : InventoryInput.DirectoryOf(inventory);
-        var variableFiles = AnsibleSources.VariableDirectories.SelectMany(name => ListFiles(Path.Join(home, name)));
-        var files = variableFiles.Union(ListFiles(inventory)).Where(IsEncrypted).ToList();
+        var homes = AnsibleSources.ListHomes(input).ToList();
+        var variables = homes.SelectMany(_ => AnsibleSources.VariableDirectories, LocalPath.Join);
+        var paths = variables.Concat(input.Sources.Select(UserPath.ExpandHome));
+        var files = paths.SelectMany(ListFiles).Distinct().Where(IsEncrypted).ToList();
         if (files.Count == 0)
             return export;
 
         var root = JsonNode.Parse(export, documentOptions: new() { MaxDepth = 1000 })!;
         var owners = ListGroupsAndHosts(root);
         // Ansible reads no variables of a group or host that the inventory lacks. They can have another password.
-        files.RemoveAll(file => FindOwner(home, file) is { } owner && !IsAmong(owner, owners));
+        files.RemoveAll(file => FindOwner(homes, file) is { } owner && !IsAmong(owner, owners));
         var vault = VaultPasswords.FindVault(passwordFile, context);
         var names = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var (file, text) in files.Zip(Decrypt(files, vault)))
-            names.UnionWith(ListNames(text, isVariableFile: FindOwner(home, file) is not null));
+            names.UnionWith(ListNames(text, isVariableFile: FindOwner(homes, file) is not null));
         root["_meta"]?[EncryptedVariables.Key] = new JsonArray([.. names.Select(name => (JsonNode)name)]);
         return root.ToJsonString(new JsonSerializerOptions { WriteIndented = true, MaxDepth = 1000 });
     }
@@ -69,6 +69,9 @@ internal static partial class AnsibleVaultFiles
         ];
 
     /// <summary>The name below <c>group_vars</c> or <c>host_vars</c>. Null for a file that is elsewhere.</summary>
+    private static string? FindOwner(List<string> homes, string file) =>
+        homes.Select(home => FindOwner(home, file)).FirstOrDefault(owner => owner is not null);
+
     private static string? FindOwner(string home, string file) =>
         LocalPath.GetRelativePath(home, file).Split('/') is [var directory, var owner, ..]
         && AnsibleSources.VariableDirectories.Contains(directory)

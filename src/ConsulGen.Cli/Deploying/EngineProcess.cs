@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Net.Sockets;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
@@ -151,11 +152,16 @@ internal sealed class EngineProcess : IDisposable
 
     private ProcessStartInfo CreateAnsibleCommand(Topology topology, string bundle, string[] arguments)
     {
-        var hosts = UserPath.Resolve(topology.Deploy.AnsibleInventory) ?? $"{bundle}/deploy/inventory.yml";
-        if (!Path.Exists(hosts))
-            throw new InputException($"{hosts} doesn't exist. Correct `deploy.ansible_inventory`.");
-        var playbook = $"{bundle}/deploy/site.yml";
-        return new("ansible-playbook", ["-i", hosts, playbook, "-e", "@" + PathOf("variables.json"), .. arguments]);
+        var input = topology.Deploy.Ansible ?? new AnsibleInput([$"{bundle}/deploy/inventory.yml"]);
+        if (input.Sources.Select(UserPath.ExpandHome).FirstOrDefault(source => !Path.Exists(source)) is { } missing)
+            throw new InputException($"{missing} doesn't exist. Correct `deploy.ansible_inventory`.");
+        // Ansible reads variables only beside the playbook that it runs, so link the team's there.
+        if (AnsibleSources.FindPlaybookDirectory(input) is { } playbooks)
+            foreach (var name in AnsibleSources.VariableDirectories)
+                if (Directory.Exists(Path.Join(playbooks, name)))
+                    Directory.CreateSymbolicLink($"{bundle}/deploy/{name}", Path.Join(playbooks, name));
+        string[] playbook = [$"{bundle}/deploy/site.yml", "-e", "@" + PathOf("variables.json")];
+        return new("ansible-playbook", [.. AnsibleSources.ListArguments(input), .. playbook, .. arguments]);
     }
 
     private void Start(ProcessStartInfo start)

@@ -88,7 +88,7 @@ internal sealed class Workspace : IDisposable
     /// <exception cref="DeployException">The inventory or the secrets have a problem.</exception>
     public static Workspace Prepare(WorkspaceOptions options, Func<Topology, bool> mayCreateSecrets, CliContext context)
     {
-        var workspace = Compile(options, path => AnsibleExport.Run(path, options.VaultPasswordFile, context), context);
+        var workspace = Compile(options, exportsHosts: true, context);
         VersionPin.Check(workspace.BundleDirectory, options.AllowDowngrade);
         workspace.RequireOwnBundle();
         try
@@ -106,7 +106,7 @@ internal sealed class Workspace : IDisposable
     /// <summary>Uses the hosts and the secrets as they are on disk, and the bundle as the inventory says.</summary>
     /// <exception cref="DeployException">The inventory has errors.</exception>
     public static Workspace Open(WorkspaceOptions options, CliContext context) =>
-        Compile(options, export: null, context);
+        Compile(options, exportsHosts: false, context);
 
     /// <param name="what">A command or an option.</param>
     /// <param name="advice">What to do instead, as sentences.</param>
@@ -181,8 +181,8 @@ internal sealed class Workspace : IDisposable
     /// <summary>Releases the lock of the secrets.</summary>
     public void Dispose() => _transaction?.Dispose();
 
-    /// <param name="export">Null to use the exported hosts as they are.</param>
-    private static Workspace Compile(WorkspaceOptions options, AnsibleExporter? export, CliContext context)
+    /// <param name="exportsHosts">False to use the exported hosts as they are.</param>
+    private static Workspace Compile(WorkspaceOptions options, bool exportsHosts, CliContext context)
     {
         if (options.Inventory == "-")
             throw new InputException("This command can't read the inventory from standard input. Name its file.");
@@ -191,6 +191,7 @@ internal sealed class Workspace : IDisposable
         _ = Task.Run(BundleBuilder.LoadTemplates);
         var input = InventoryInput.Read(options.Inventory, context);
         var origins = new SecretOrigins(context.Git, options.Output, options.Secrets);
+        AnsibleExporter? export = exportsHosts ? Export : null;
         var result = InventoryCompiler.Compile(input, new() { ExportHosts = export, SecretOrigins = origins });
         if (result is CompiledInventory { HasErrors: false } inventory)
         {
@@ -204,6 +205,13 @@ internal sealed class Workspace : IDisposable
         context.Out.Flush();
         const string Message = "The inventory has errors. Nothing was changed.";
         throw result is UnreadableInput ? new InputException(Message) : new DeployException(Message);
+
+        string Export(AnsibleInput ansible)
+        {
+            var hosts = AnsibleExport.Run(ansible, options.VaultPasswordFile, context);
+            AnsiblePlaybookVariables.RequireDecision(input, ansible, hosts, options.VaultPasswordFile, context);
+            return hosts;
+        }
     }
 
     /// <summary>Whether the file has this text. Git can have converted its line ends.</summary>

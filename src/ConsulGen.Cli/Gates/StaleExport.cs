@@ -18,7 +18,7 @@ internal sealed record StaleExport(string Files, string Command, SourceSpan Span
     {
         if (change is not { Old: not null, New: CompiledInventory next })
             return null;
-        if (next.Topology.Deploy.AnsibleInventory is not { } setting)
+        if (next.Topology.Deploy.Ansible is not { } setting)
             return null;
         var inventory = change.InventoryPath;
         var changed = AnsibleSources.Find(next, output, git.Session)?.ListUnexported(git.CommitOf(inventory)) ?? [];

@@ -50,7 +50,7 @@ public static partial class AnsibleHabits
                     break;
                 case YamlScalar scalar when scalar.Text.Contains('{', StringComparison.Ordinal):
                     texts.Add(scalar.Text);
-                    if (!isLiquid && Jinja().IsMatch(scalar.Text))
+                    if (!isLiquid && !scalar.IsUnsafe && Jinja().IsMatch(scalar.Text))
                         ReportJinja(scalar, findings);
                     break;
             }

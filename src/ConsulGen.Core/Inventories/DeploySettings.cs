@@ -8,7 +8,7 @@ namespace ConsulGen.Core.Inventories;
 /// <param name="AllowsHttp">Whether <paramref name="Api"/> may use <c>http</c> beyond loopback.</param>
 /// <param name="Vendor">Whether the bundle contains the playbook and <c>install.sh</c>.</param>
 public sealed record DeploySettings(
-    ScalarValue? AnsibleInventory = null,
+    AnsibleInput? Ansible = null,
     ScalarValue? Secrets = null,
     string? Api = null,
     bool AllowsHttp = false,
@@ -52,8 +52,24 @@ public sealed record DeploySettings(
                 "With `hosts: external`, `apply` and `status` reach the cluster only through its API.",
                 "Set `deploy.api` to the URL of a server or a load balancer, such as `https://10.0.0.1:8501`."
             );
+        var ansible = AnsibleInput.Read(map);
+        if (map.Flag(AnsibleInput.PlaybookKey) is true)
+            findings.Add(
+                "value-not-allowed",
+                map[AnsibleInput.PlaybookKey]!.Span,
+                "`true` names no directory.",
+                "Write the directory of your playbooks, such as `.`, or `false`."
+            );
+        else if (ansible is null && map.Text(AnsibleInput.PlaybookKey) is not null)
+            UnusedSettings.Report(
+                findings,
+                map[AnsibleInput.PlaybookKey]!.Span,
+                $"deploy.{AnsibleInput.PlaybookKey}",
+                "`deploy.ansible_inventory` isn't set",
+                "Name your Ansible inventory there, or remove this key."
+            );
         return new DeploySettings(
-            ReadPath("ansible_inventory"),
+            ansible,
             ReadPath("secrets"),
             api?.Text.TrimEnd('/'),
             allowsHttp,

@@ -47,6 +47,12 @@ public sealed record Inventory(string Name)
     /// <summary>The entries of <c>datacenters</c>, in ordinal order of names.</summary>
     public ImmutableArray<DatacenterEntry> Datacenters { get; init; } = [];
 
+    /// <summary>The names of all groups, also of those without hosts.</summary>
+    public ImmutableSortedSet<string> GroupNames { get; init; } = [];
+
+    /// <summary>The names of all traits, also of unused ones.</summary>
+    public ImmutableSortedSet<string> TraitNames { get; init; } = [];
+
     public FederationChoice Federation { get; init; }
 
     public ImmutableSortedDictionary<string, SecretDefinition> Secrets { get; init; } =
@@ -129,6 +135,9 @@ public sealed record HostEntry(string Name, SourceSpan Span, Role Role, Level Le
 
     /// <summary>The path of its group below <c>groups</c>, such as <c>web/canary</c>. Null outside of groups.</summary>
     public string? Group { get; init; }
+
+    /// <summary>The <c>hosts_from.vars</c> of its group. Null if that takes no hosts from a file.</summary>
+    public IReadOnlyList<string>? ListedVariables { get; init; }
 
     /// <summary>The <c>pool</c> of the group that it stands for. Null for a single host.</summary>
     public MapValue? Pool { get; init; }

@@ -12,6 +12,8 @@ public static class NamePatterns
         "Use up to 63 lower-case letters, digits, `-` and `_`. Begin with a letter or digit.";
     public const string UnitHelp = "Use letters, digits, `-`, `_` and `.`. Begin with a letter or digit.";
     public const string UserHelp = "Use up to 31 lower-case letters, digits, `-` and `_`. Begin with a letter or `_`.";
+    public const string AccountHelp =
+        "Use the name of an account, with letters, digits and `._-@`. Don't begin with `-` or `.`, and use no ID.";
     public const string PathHelp = "Use a path that begins with `/` and has no `..`. It can contain letters, digits, "
         + "spaces and `/._@+,=:-`.";
 
@@ -24,6 +26,7 @@ public static class NamePatterns
 
     private static readonly SearchValues<char> OfDatacenter = SearchValues.Create(Lower + Digits + "_-");
     private static readonly SearchValues<char> OfNode = SearchValues.Create(Letters + Digits + "._-");
+    private static readonly SearchValues<char> OfAccount = SearchValues.Create(Letters + Digits + "._-@");
     private static readonly SearchValues<char> OfPath = SearchValues.Create(Letters + Digits + "/._@+,=: -");
 
     /// <summary>
@@ -45,6 +48,16 @@ public static class NamePatterns
         && char.IsAsciiLetterOrDigit(name[0])
         && !PortablePath.IsWindowsDevice(name);
 
+    /// <summary>
+    /// Whether the name can be that of an existing user or group, such as <c>Debian-snmp</c>, <c>svc@corp.example</c>
+    /// or Samba's <c>host$</c>. It can't be taken for an option or an ID, and has no separator of chown.
+    /// </summary>
+    public static bool IsAccount(string name) =>
+        name is [not ('-' or '.' or '@' or '$'), ..] and { Length: <= 255 }
+        && !(name.EndsWith('$') ? name[..^1] : name).AsSpan().ContainsAnyExcept(OfAccount)
+        && !name.All(char.IsAsciiDigit);
+
+    /// <summary>Whether <c>useradd</c> creates a user of this name on every system.</summary>
     public static bool IsUser(string name) =>
         name.Length is > 0 and <= 31
         && !name.AsSpan().ContainsAnyExcept(OfDatacenter)

@@ -11,6 +11,7 @@ internal sealed class Traits
 {
     private readonly SortedDictionary<string, Trait> _traits = new(StringComparer.Ordinal);
     private readonly Dictionary<(Level Above, string Name), Level> _appliedLevels = [];
+    private readonly TraitConflicts _conflicts = new();
     private readonly FindingBag _findings;
 
     /// <summary>Whether the inventory has too many traits. Later findings would be noise.</summary>
@@ -34,6 +35,7 @@ internal sealed class Traits
             return;
         }
 
+        var priorities = new TraitPriorities(root);
         foreach (var (key, value) in traits.Entries)
         {
             var map = value as YamlMapping ?? new YamlMapping(key.Span, []);
@@ -41,31 +43,17 @@ internal sealed class Traits
             {
                 Names = Names(map),
                 SelectsHosts = map[HostsFrom.Key] is YamlMapping,
+                Priority = priorities[key.Text],
             };
         }
 
         // The traits are resolved in the order of the file.
         foreach (var (key, _) in traits.Entries)
             Resolve(_traits[key.Text], []);
+        ReportUnusedPriorities(traits);
     }
 
-    private sealed class Trait(YamlScalar key, Level level)
-    {
-        public YamlScalar Key { get; } = key;
-
-        public Level Level { get; } = level;
-
-        /// <summary>The names of the traits that this one uses.</summary>
-        public required ImmutableArray<YamlScalar> Names { get; init; }
-
-        /// <summary>Whether it has <c>hosts_from</c>.</summary>
-        public required bool SelectsHosts { get; init; }
-
-        /// <summary>The valid ones among them. Null before they are resolved.</summary>
-        public List<Trait>? ResolvedTraits { get; set; }
-
-        public bool IsUsed { get; set; }
-    }
+    public IEnumerable<string> DefinedNames => _traits.Keys;
 
     /// <summary>The parent of a level with traits: the traits over the level above.</summary>
     public Level ApplyTraits(YamlMapping map, Level above)
@@ -73,10 +61,12 @@ internal sealed class Traits
         var names = Names(map);
         if (names.IsEmpty)
             return above;
-        var seen = new HashSet<Trait>(ReferenceEqualityComparer.Instance);
-        foreach (var name in names)
-            if (Find(name) is { } trait)
-                above = Apply(trait, above, seen);
+        foreach (var trait in Trait.Expand(names.Select(Find).OfType<Trait>()))
+        {
+            trait.IsUsed = true;
+            above = _appliedLevels.GetOrAdd((above, trait.Name), _ => trait.Level with { Parent = above });
+        }
+
         if (_appliedLevels.Count <= Limits.TraitLevels || _isExceeded)
             return above;
         _isExceeded = true;
@@ -89,8 +79,28 @@ internal sealed class Traits
         return above;
     }
 
-    public void ReportUnused()
+    /// <summary>Compares the traits that <c>hosts_from</c> has given to a host.</summary>
+    /// <param name="map">The host's mapping.</param>
+    public void CheckConflicts(string host, YamlMapping map, Level level)
     {
+        if (_isExceeded || map["traits"] is not YamlSequence { Items.Length: > 1 })
+            return;
+        // HostsFrom adds the keys of the definitions themselves, which tells them from names that the author wrote.
+        List<Trait> selected =
+        [
+            .. from name in Names(map)
+            let trait = _traits.GetValueOrDefault(name.Text)
+            where trait?.Key == name
+            select trait,
+        ];
+        if (selected.Count > 1)
+            _conflicts.Check(host, selected, level);
+    }
+
+    /// <summary>Reports conflicts and unused traits, after all hosts are read.</summary>
+    public void Report()
+    {
+        _conflicts.Report(_findings);
         foreach (var trait in _traits.Values.Where(t => !t.IsUsed))
             _findings.Add(
                 "unused-trait",
@@ -103,16 +113,18 @@ internal sealed class Traits
             );
     }
 
-    /// <param name="seen">Traits that the level uses already. If there are several ways to a trait, the first one
-    /// counts.</param>
-    private Level Apply(Trait trait, Level above, HashSet<Trait> seen)
+    private void ReportUnusedPriorities(YamlMapping traits)
     {
-        trait.IsUsed = true;
-        if (!seen.Add(trait))
-            return above;
-        foreach (var inner in trait.ResolvedTraits ?? [])
-            above = Apply(inner, above, seen);
-        return _appliedLevels.GetOrAdd((above, trait.Key.Text), _ => trait.Level with { Parent = above });
+        var selectable = Trait.Expand(_traits.Values.Where(trait => trait.SelectsHosts)).ToHashSet();
+        foreach (var (key, value) in traits.Entries.Where(entry => !selectable.Contains(_traits[entry.Key.Text])))
+            if ((value as YamlMapping)?[TraitPriorities.Key] is { IsNull: false } priority)
+                UnusedSettings.Report(
+                    _findings,
+                    priority.Span,
+                    TraitPriorities.Key,
+                    $"`{key.Text.Truncate()}` has no `hosts_from`",
+                    "Remove it. In a list of traits, the last one wins."
+                );
     }
 
     /// <param name="path">The traits that are being resolved.</param>
@@ -180,7 +192,7 @@ internal sealed class Traits
     private const int MaxNames = 12;
 
     /// <summary>Reads the list of traits. A single name counts too, although the schema check reports it.</summary>
-    private static ImmutableArray<YamlScalar> Names(YamlMapping map) =>
+    public static ImmutableArray<YamlScalar> Names(YamlMapping map) =>
         map["traits"] switch
         {
             YamlSequence list => [.. list.Items.OfType<YamlScalar>()],

@@ -15,7 +15,7 @@ public static class PlaceholderHelp
         ("${name}", "The name of the inventory."),
         ("${vars.NAME}", "Your own value, from `vars` or `hosts_from.vars`."),
         ("${item}", "In a service with a `loop`, the current item. `${item.KEY}` is one of its keys."),
-        ("${port}", "In a service, its `port`. In its `sidecar_service`, it is still the port of the service."),
+        ("${port}", "In a service and its items, its `port`. In its `sidecar_service`, it is still that port."),
         ("${servers}", "The addresses of the servers in this datacenter. `${servers.dc2}` has those of another."),
         ("${hosts.NAME.address}", "The address of another host."),
     ];

@@ -28,7 +28,7 @@ public sealed class AnsibleExportTests
     }
 
     [ConditionalFact("ansible-inventory")]
-    public void prepare_shows_ansibles_warnings_and_ignores_the_current_directory()
+    public void prepare_shows_ansibles_warnings_and_can_ignore_the_current_directory()
     {
         using var scratch = new ScratchDirectory();
         scratch.Write("hosts/a", "[web]\nweb1.example.org ansible_host=10.0.0.1\n");
@@ -36,7 +36,7 @@ public sealed class AnsibleExportTests
         scratch.Write("host_vars/web1.example.org.yml", "ansible_host: 10.9.9.9");
         scratch.Write(
             "prod.yml",
-            "consul: { version: 2.1.0 }\ndeploy: { ansible_inventory: hosts }\n"
+            "consul: { version: 2.1.0 }\ndeploy: { ansible_inventory: hosts, ansible_playbook_dir: false }\n"
                 + "datacenters: { dc1: { servers: { hosts_from: { file: hosts.json, group: web } } } }"
         );
 

@@ -119,7 +119,8 @@ public sealed class InitFromAnsibleTests : IDisposable
         foreach (var group in (string[])["apps", "db", "web"])
             inventory = inventory.Replace(
                 $"\n  {group}:\n",
-                $"\n  {group}:\n    services: {{ {group}: {{ port: {group.Length}000 }} }}\n    zone: {group}\n",
+                $"\n  {group}:\n    services: {{ {group}: {{ port: {group.Length}000 }} }}\n    zone: {group}\n"
+                    + (group == "web" ? "    priority: 1\n" : ""),
                 StringComparison.Ordinal
             );
         _scratch.Write("inventory.yml", inventory);

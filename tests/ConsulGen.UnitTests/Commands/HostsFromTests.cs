@@ -7,9 +7,10 @@ public sealed class HostsFromTests : IDisposable
     private const string Ansible = """
         {"_meta": {"hostvars": {
           "w1.lan": {"ansible_host": "10.0.1.1", "password": "s3cr3t",
-                     "s3cr3t": [7357, {"a": "\"s3cr3t"}], "p": {"az": "a"}},
-          "w2": {"ansible_host": {"__ansible_unsafe": "10.0.1.2"}, "password": "s3cr3t!", "p": {"az": 2}},
-          "j1": {"ansible_host": "{{ s3cr3t }}", "private_ip": "10.0.1.3"},
+                     "s3cr3t": [7357, {"a": "\"s3cr3t"}], "p": {"az": "a"}, "alias": "!{{ password }}"},
+          "w2": {"ansible_host": {"__ansible_unsafe": "10.0.1.2"}, "password": "s3cr3t!", "p": {"az": 2},
+                 "alias": "{{ password }}"},
+          "j1": {"ansible_host": "{{ a_fact }}", "private_ip": "10.0.1.3"},
           "v1": {"ansible_host": {"__ansible_vault": "$ANSIBLE_VAULT;1.1;AES256\ns3cr3t"}}}},
          "all": {"children": ["ungrouped", "web", "empty", "jinja", "vault", "bare", "range"]},
          "web": {"children": ["east", "west"], "vars": {"token": "s3cr3t"}},
@@ -77,12 +78,13 @@ public sealed class HostsFromTests : IDisposable
     [InlineData("hosts_from: { group: empty }", "inventory.yml", "selects no hosts")]
     [InlineData("hosts_from: { group: wep }", "inventory.yml", "has no group `wep`")]
     [InlineData("hosts_from: { group: east, where: { password: x } }", "inventory.yml", "selects no hosts")]
-    [InlineData("hosts_from: { group: eu, where: { ansible_host: x } }", "inventory.yml", "is a template")]
-    [InlineData("hosts_from: { group: eu, where: { ansible_host.a: [null] } }", "inventory.yml", "is a template")]
+    [InlineData("hosts_from: { group: eu, where: { ansible_host: x } }", "inventory.yml", "no variable in Ansible")]
+    [InlineData("hosts_from: { group: eu, where: { ansible_host.a: [null] } }", "inventory.yml", "no variable in")]
     [InlineData("hosts_from: { group: east, where: { p: a } }", "inventory.yml", "is a list or a mapping")]
     [InlineData("hosts_from: {}", "inventory.yml", "is an inventory of Ansible")]
     [InlineData("hosts_from: { group: east, zone: az }", "inventory.yml", "None of these hosts")]
-    [InlineData("hosts_from: { group: jinja }", "a.json", "is a template")]
+    [InlineData("hosts_from: { group: jinja }", "a.json", "no variable in Ansible")]
+    [InlineData("hosts_from: { group: east, address: alias }", "a.json", "not a valid address")]
     [InlineData("hosts_from: { group: vault }", "a.json", "encrypted")]
     [InlineData("hosts_from: { group: bare }", "a.json", "`ansible_host` of `b1` is missing")]
     [InlineData("hosts_from: { group: range }", "a.json", "can't be the name of a host")]
@@ -123,7 +125,7 @@ public sealed class HostsFromTests : IDisposable
     [InlineData("""["w1.lan", "w2"]""", """{"w1.lan": {}}""", "a list of names")]
     [InlineData("""["east", "west"]""", "\"east\"", "a list of names")]
     [InlineData("""{"hosts": ["w1.lan", "w2"]}""", """["w1.lan"]""", "a group")]
-    [InlineData("""{"ansible_host": "{{ s3cr3t }}", "private_ip": "10.0.1.3"}""", "[]", "with variables")]
+    [InlineData("""{"ansible_host": "{{ a_fact }}", "private_ip": "10.0.1.3"}""", "[]", "with variables")]
     public void an_item_of_an_unknown_shape_is_an_error(string text, string odd, string expected)
     {
         _scratch.Write("a.json", Ansible.Replace(text, odd, StringComparison.Ordinal));

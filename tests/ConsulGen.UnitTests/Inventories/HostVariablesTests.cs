@@ -66,6 +66,18 @@ public sealed class HostVariablesTests
             );
     }
 
+    [Theory]
+    [InlineData("p", "${vars.p.az}", "Add a default", "This affects w2.")]
+    [InlineData("p", "${vars.text}", "add it to `hosts_from.vars`", "This affects w1, w2.")]
+    [InlineData("port", "${vars.port.tcp}", "where `port` is defined", "This affects w1, w2.")]
+    public void the_help_for_a_missing_variable_fits(string vars, string placeholder, string advice, string hosts)
+    {
+        var compilation = Compile(vars, $"'w[1:2]': {{ agent: {{ node_meta: {{ a: '{placeholder}' }} }} }}");
+        var help = compilation.Findings.Single(finding => finding.Severity == Severity.Error).Help;
+        Assert.Contains(advice, help, StringComparison.Ordinal);
+        Assert.EndsWith(hosts, help, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void a_finding_names_the_host_and_the_source_of_its_value()
     {

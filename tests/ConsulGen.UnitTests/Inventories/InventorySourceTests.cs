@@ -42,6 +42,58 @@ public sealed class InventorySourceTests
         AssertSameBundle(InventoryCompiler.Compile(input));
     }
 
+    public static TheoryData<int> Seeds => [.. Fuzz.Seeds];
+
+    /// <summary>Three files set the same keys. Each part is written, a variable, or a value that removes it.</summary>
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void gives_the_same_bundle_where_bases_meet_variables(int seed)
+    {
+        var random = new Random(seed);
+        var files = Enumerable.Range(0, 3).ToDictionary(layer => $"{layer}.yml", CreateLayer);
+        SourceText Open(string path) => new(path, files[path]);
+        AssertSameBundle(Inputs.CompileFiles([Open("2.yml")], "x", read: (path, _) => new(Open(path))));
+
+        string CreateLayer(int layer)
+        {
+            var vars = new List<string>();
+            var rules = random.Next(2) == 0 ? "deny: [10.0.0.9], allow: [all]" : "allow: [10.0.0.9], deny: [all]";
+            var body = $$"""
+                {{(layer == 0 ? "consul: { version: 2.1.1 }" : $"extends: {layer - 1}.yml")}}
+                services: {{Services()}}
+                datacenters:
+                  dc1:
+                    servers:
+                      hosts:
+                        "s[1:3]": { address: "10.0.0.[1:3]", agent: {{Move($"{{ node_meta: {Meta()} }}")}} }
+                        {{(layer == 2 && random.Next(2) == 0 ? $"s2: {{ services: {Services()} }}" : "")}}
+                    load_balancers:
+                      listeners: { servers: [server] }
+                      nginx: {{Move($"{{ {rules} }}")}}
+                      hosts: { l1: { address: 10.0.2.1 } }
+
+                """;
+            return body + $"vars: {{ {string.Join(", ", vars)} }}";
+
+            string Services()
+            {
+                var tags = $"{(random.Next(2) == 0 ? "tags" : "tags+")}: [{Move($"t{layer}")}]";
+                var meta = random.Next(5) == 0 ? "null" : Meta();
+                return Move($"{{ web: {Move($"{{ {tags}, meta: {meta} }}")}, own{layer}: {{ port: 9{layer} }} }}");
+            }
+
+            string Meta() => Move($"{{ k{random.Next(3)}: {Move($"v{layer}")} }}");
+
+            string Move(string value)
+            {
+                if (random.Next(2) == 0)
+                    return value;
+                vars.Add($"v{layer}_{vars.Count}: {value}");
+                return $"'${{vars.v{layer}_{vars.Count - 1}}}'";
+            }
+        }
+    }
+
     [Fact]
     public void hides_secrets_but_shows_that_they_change()
     {

@@ -47,6 +47,7 @@ public class InventorySchemaTests
         string[] others =
         [
             "traits",
+            "priority",
             "networks",
             "external_services",
             "config_entries",

@@ -53,6 +53,15 @@ public sealed class ServiceLoopTests
         Assert.Equal(ListFiles(writtenOut), ListFiles(looped, table));
     }
 
+    [Theory]
+    [InlineData("[{ port: 81, tags: ['p${port}', '$${port}'] }]", "")]
+    [InlineData("'${vars.n}'", "n: [{ port: 81, tags: ['${vars.t}', '$${port}'] }], t: 'p${port}'")]
+    public void an_item_can_use_the_port_of_its_instance(string loop, string vars) =>
+        Assert.Equal(
+            ListFiles("b: { port: 81, tags: [p81, '$${port}'] }"),
+            ListFiles($"b: {{ loop: {loop}, port: '${{item.port}}', tags: '${{item.tags}}' }}", vars)
+        );
+
     [Fact]
     public void a_key_is_known_if_an_item_of_another_host_has_it()
     {
@@ -67,7 +76,7 @@ public sealed class ServiceLoopTests
     public void checks_that_no_service_uses_are_reported(string other, int count)
     {
         var yaml = Inventory("b: { loop: '${vars.t}', port: 80 }" + other, "t: [{ note: a, checks: [{ ttl: 5s }] }]");
-        Assert.Equal(count, Inputs.Findings(yaml).Count(finding => finding.Rule == "unused-setting"));
+        Assert.Equal(count, Inputs.Findings(yaml).Where(IsError).Count(error => error.Rule == "unused-item-key"));
     }
 
     [Fact]
@@ -95,14 +104,20 @@ public sealed class ServiceLoopTests
     [InlineData("b: { port: '${item}' }", "because the service has no `loop`.")]
     [InlineData("b: { port: '${port}' }", "so it refers to itself.")]
     [InlineData("b: { tags: ['${port}'] }", "because the service has no `port`.")]
-    [InlineData("b: { loop: ['${vars.url}'] }", "because it doesn't stand in a service.")]
+    [InlineData("b: { loop: ['${vars.url}'], tags: ['${item}'] }", "because the service has no `port`.")]
+    [InlineData("b: { loop: [{ p: '${port}' }], port: '${item.p}' }", "refer to each other in a circle")]
+    [InlineData("b: { loop: [{ n: a, id: a }, { id: c }], id: '${item.id}', name: '${item.n}' }", "`{ id: c }` lacks")]
+    [InlineData("b: { loop: [{ a: null }], tags: ['x${item.a}'] }", "lacks that key")]
+    [InlineData("b: { loop: [{ a: x }, {}], id: 'b${vars.a}' }", "lacks that key")]
+    [InlineData("b: { loop: [{ a: x }, {}], id: '${item.a}', check: { args: [ls, '${item.a}'] } }", "lacks that key")]
+    [InlineData("b: { loop: [{ address: 10.0.5.5 }], address: 10.0.5.6 }", "unused-item-key: An item's `address`")]
     [InlineData("b: { loop: '${vars.text}' }", "wrong-type: `loop` must be a list")]
     [InlineData("b: { loop: { a: 1 } }", "wrong-type")]
     [InlineData("b: { port: 80, managed: '${vars.text}' }", "`managed` must be true or false")]
     [InlineData("b: { port: 80, managed: nope }", "wrong-type")]
     public void a_mistake_is_an_error(string service, string expected)
     {
-        var errors = Inputs.Findings(Inventory(service, "url: ':${port}', text: x")).Where(IsError);
+        var errors = Inputs.Findings(Inventory(service, "url: ':${port}', text: x, a: '${item.a}'")).Where(IsError);
         Assert.Contains(errors, error => $"{error.Rule}: {error.Message}".Contains(expected, StringComparison.Ordinal));
     }
 

@@ -24,7 +24,7 @@ public sealed class VariableTests
     [Theory]
     [InlineData("{% for s in servers %}{{ s.address }}{% endfor %}", "`s` is a text, so it has no key `address`")]
     [InlineData("{{ servers['address'] }}", "`servers` is a list, so it has no key `address`")]
-    [InlineData("{{ servers | map: 'address' }}", "An item for `map` is a text")]
+    [InlineData("{{ servers | map: 'address' | join }}", "An item for `map` is a text")]
     [InlineData("{% for l in vars.limits %}{{ l.value }}{% endfor %}", "`l` is a list")]
     [InlineData("{% if vars.debug %}a{% endif %}", "`vars.debug` is the text \"no\"")]
     [InlineData("{% unless false or vars.debug %}a{% endunless %}", "`vars.debug` is the text")]
@@ -39,7 +39,10 @@ public sealed class VariableTests
     [InlineData("{{ servers.size }} {{ servers[1] }} {{ servers.last.size }}", "3 10.0.0.2 8")]
     [InlineData("{% if vars.debug == 'no' and vars.on %}{{ vars.debug }}{% endif %}", "no")]
     [InlineData("{% for h in hosts %}{% if h.groups contains 'web' %}{{ h.node_name }}{% endif %}{% endfor %}", "w1")]
-    [InlineData("{% for h in hosts %}{{ h.role }}{{ h.traits }}{{ h.vars.weight }}{% endfor %}", "server1clientfast5")]
+    [InlineData(
+        "{% for h in hosts %}{{ h.role }}{{ h.traits | join }}{{ h.vars.weight }}{% endfor %}",
+        "server1clientfast5"
+    )]
     [InlineData("{{ ansible_name }} ${ansible_name}", "w1.example.org w1.example.org")]
     public void a_template_renders(string template, string end)
     {

@@ -21,6 +21,7 @@ public sealed class CustomFiles
     /// <summary>The steps that a template gets for each host that it can list.</summary>
     private const int StepsPerHost = 16;
 
+    private readonly Inventory _inventory;
     private readonly ReferencedFiles _read;
     private readonly FindingBag _findings;
     private readonly CustomFileVariables _variables;
@@ -30,20 +31,21 @@ public sealed class CustomFiles
     private readonly Dictionary<(string Name, SourceSpan Span), string?> _copies = [];
     private long _characters;
 
-    private CustomFiles(Topology topology, ReferencedFiles read, FindingBag findings)
+    private CustomFiles(Topology topology, Inventory inventory, ReferencedFiles read, FindingBag findings)
     {
+        _inventory = inventory;
         _read = read;
         _findings = findings;
         _variables = new CustomFileVariables(topology);
     }
 
     /// <summary>Adds the rendered files to the topology.</summary>
-    public static Topology RenderAll(Topology topology, ReferencedFiles read, FindingBag findings)
+    public static Topology RenderAll(Topology topology, Inventory inventory, ReferencedFiles read, FindingBag findings)
     {
         var hosts = topology.Managed.Hosts.Where(h => !h.CustomFiles.IsEmpty).ToList();
         if (hosts.Count == 0)
             return topology;
-        var files = new CustomFiles(topology, read, findings);
+        var files = new CustomFiles(topology, inventory, read, findings);
         var all = hosts.SelectMany(host => host.CustomFiles).ToList();
         var listing = all.FindAll(files.ListsHosts);
         var hostCount = topology.Hosts.Count();
@@ -121,17 +123,24 @@ public sealed class CustomFiles
         var source = file.IsInline ? null : _read.ReadContent(file.Source, Rule, _findings);
         if (!file.IsInline && source is null)
             return null;
-        var (template, problem) = Template.Parse(source?.Text ?? file.Source.Text, dropsTagLines: false);
+        var text = source?.Text ?? LiquidSource.Read(file.Source);
+        var (template, problem) = Template.Parse(text, dropsTagLines: false);
         if (problem is not null)
             Report(file, source, problem with { Help = SyntaxHelp }, null);
-        return template is null ? null : (source, template);
+        if (template is null)
+            return null;
+        foreach (var mistake in ComparedNames.FindMistakes(template))
+            Report(file, source, mistake, null);
+        foreach (var absent in ComparedNames.FindAbsent(template, _inventory))
+            Report(file, source, absent, null, ComparedNames.Rule);
+        return (source, template);
     }
 
-    private void Report(CustomFile file, SourceText? source, TemplateProblem problem, Host? host)
+    private void Report(CustomFile file, SourceText? source, TemplateProblem problem, Host? host, string rule = Rule)
     {
         // Reports an error of a shared template once, not for each host.
         _findings.Add(
-            Rule,
+            rule,
             source is null ? file.Source.Span : problem.SpanIn(source),
             host is null ? problem.Message : $"{problem.Message.TrimEnd('.')} on {host.Name}.",
             problem.Help,

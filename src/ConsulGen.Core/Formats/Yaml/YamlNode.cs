@@ -21,6 +21,9 @@ public sealed class YamlScalar(SourceSpan span, string text, bool plain) : YamlN
 
     public bool Plain { get; } = plain;
 
+    /// <summary>Whether it has Ansible's tag <c>!unsafe</c>, so that its braces are no template.</summary>
+    public bool IsUnsafe { get; init; }
+
     /// <summary>Whether this is a key with a plus, which adds to an inherited list.</summary>
     public bool Adds { get; init; }
 

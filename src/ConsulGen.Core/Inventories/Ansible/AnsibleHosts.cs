@@ -32,7 +32,10 @@ internal sealed class AnsibleHosts
     {
         try
         {
-            return _selections.GetOrAdd(pattern, _ => [.. _list.FromAnsible(new(default, pattern, plain: false))]);
+            var word = new YamlScalar(default, pattern, plain: false);
+            var hosts = _selections.GetOrAdd(pattern, _ => [.. _list.FromAnsible(word)]);
+            var absent = _list.Groups.Select(word).Absent;
+            return absent.Count == 0 ? hosts : throw _list.GroupNotFound(absent[0], default);
         }
         catch (HostListException e)
         {
@@ -40,16 +43,17 @@ internal sealed class AnsibleHosts
         }
     }
 
-    public IEnumerable<string> ListChildren(string group) => _list.ListChildren(group);
+    public IEnumerable<string> ListChildren(string group) => _list.Groups.ListChildren(group);
 
     /// <returns>Null if the host doesn't have it.</returns>
-    public Value? FindVariable(Entry host, string name) => _list.Variable(host.Value, name);
+    public Value? FindVariable(Entry host, string name) => Resolve(host, name, _list.Variable(host.Value, name));
 
     /// <summary>Returns the address that other hosts can use. Null if there is none.</summary>
     /// <param name="variable">Null for the address to which Ansible connects.</param>
     public string? FindAddress(Entry host, string? variable)
     {
-        var address = (_list.FindAddress(host, variable, isAnsible: true).Value as ScalarValue)?.Text;
+        var (name, found) = _list.FindAddress(host, variable, isAnsible: true);
+        var address = (Resolve(host, name, found) as ScalarValue)?.Text;
         if (address is null or "localhost" || !Address.IsValid(address))
             return null;
         return Address.IsLoopback(address) || Address.IsAny(address) ? null : address;
@@ -72,6 +76,10 @@ internal sealed class AnsibleHosts
 
     /// <summary>Whether a pattern can contain the name.</summary>
     public static bool IsUsableName(string name) => PlainWord.IsMadeOf(name, "_-.");
+
+    /// <summary>Replaces plain references. A value that only Ansible knows stays as it is.</summary>
+    private Value? Resolve(Entry host, string name, Value? found) =>
+        new AnsibleReferences(_list, host).Peek(name, found).Value ?? found;
 }
 
 /// <summary>An Ansible inventory can't be turned into an inventory. The message says why, and what to do.</summary>

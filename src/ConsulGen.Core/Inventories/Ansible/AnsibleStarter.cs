@@ -70,13 +70,17 @@ public sealed class AnsibleStarter
     public ConsulVersion? Version { get; }
 
     /// <summary>Writes the keys that take the hosts from Ansible, as YAML with comments.</summary>
-    /// <param name="ansibleInventory">Its path from the new inventory.</param>
+    /// <param name="ansible">With paths from the new inventory.</param>
     /// <param name="exportFile">The path of the export, from the new inventory.</param>
-    public string WriteHosts(string ansibleInventory, string exportFile)
+    public string WriteHosts(AnsibleInput ansible, string exportFile)
     {
         var yaml = new StringBuilder();
         yaml.Line($"# After you change the hosts in Ansible, `consulgen prepare` exports them to {exportFile} again.");
-        yaml.Line($"deploy: {{ ansible_inventory: {YamlWriter.Word(ansibleInventory)} }}");
+        var sources = string.Join(", ", ansible.Sources.Select(YamlWriter.Word));
+        var deploy = $"ansible_inventory: {(ansible.Sources.Length == 1 ? sources : $"[{sources}]")}";
+        if (ansible.PlaybookDirectory is { } playbooks)
+            deploy += $", {AnsibleInput.PlaybookKey}: {YamlWriter.Word(playbooks)}";
+        yaml.Line($"deploy: {{ {deploy} }}");
         yaml.Line("hosts_from:");
         yaml.Line($"  file: {YamlWriter.Word(exportFile)}");
         if (_addressVariable is not null)

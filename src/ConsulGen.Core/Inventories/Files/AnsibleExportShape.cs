@@ -19,6 +19,13 @@ internal static class AnsibleExportShape
         return null;
     }
 
+    /// <summary>The <c>vars</c> that <c>--export</c> leaves on groups, by name. Empty for other formats.</summary>
+    public static Dictionary<string, Entry> ListGroupVariables(MapValue export) =>
+        (export["_meta"] is null ? [] : export.Entries)
+            .SelectMany(group => (group.Value as MapValue)?.Map("vars").Entries ?? [])
+            .DistinctBy(variable => variable.Key)
+            .ToDictionary(variable => variable.Key);
+
     private static (Value, string)? FindInVariables(Value? hosts)
     {
         var odd = hosts is MapValue map ? map.Entries.FirstOrDefault(host => host.Value is not MapValue)?.Value : hosts;

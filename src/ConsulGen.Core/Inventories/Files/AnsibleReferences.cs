@@ -16,9 +16,7 @@ internal sealed partial class AnsibleReferences(HostList list, Entry host)
     private const int MaxCharacters = 1024 * 1024;
 
     private readonly List<Value> _read = [];
-
-    /// <summary>The characters that its references have given so far.</summary>
-    public long Characters { get; private set; }
+    private long _characters;
 
     /// <summary>
     /// Returns a variable without references, or null if the host lacks it. All that it is made of then counts as used.
@@ -31,6 +29,37 @@ internal sealed partial class AnsibleReferences(HostList list, Entry host)
         var value = Find(name, []);
         _read.ForEach(list.UseWhole);
         return value;
+    }
+
+    /// <summary>
+    /// Replaces the references in a single value, such as an address. Nothing counts as used before <see cref="Use"/>,
+    /// because a value that turns out to be wrong can be a secret.
+    /// </summary>
+    /// <param name="found">What the export has for this name.</param>
+    /// <returns>The value, or why only Ansible knows it. Both are null if the host lacks the variable.</returns>
+    public (Value? Value, string? Problem) Peek(string name, Value? found)
+    {
+        _read.Clear();
+        if (found is not ScalarValue text || !list.IsTemplate(text))
+            return found is not null && list.DescribeUnknown(found) is { } problem ? (null, problem) : (found, null);
+        try
+        {
+            return (Find(name, []), null);
+        }
+        catch (UnknownValueException e)
+        {
+            return (null, e.Message);
+        }
+    }
+
+    /// <summary>Keeps the result of <see cref="Peek"/> in the export, with all that it is made of.</summary>
+    /// <returns>Its position for reports.</returns>
+    public SourceSpan Use(Value value)
+    {
+        _read.ForEach(list.UseWhole);
+        if (value is ScalarValue { Kind: ScalarKind.Float })
+            list.UseWhole(value);
+        return list.Use(value.Span);
     }
 
     /// <param name="outer">The references that have led here.</param>
@@ -65,6 +94,9 @@ internal sealed partial class AnsibleReferences(HostList list, Entry host)
 
     private Value Render(ScalarValue template, ImmutableArray<string> names)
     {
+        // The limit has its own finding.
+        if (list.ReferencedCharacters > Limits.ExpandedText)
+            return template;
         if (OtherJinja().IsMatch(Reference().Replace(template.Text, " ")))
             throw new UnknownValueException("has more Jinja than plain references, such as a filter or a lookup");
         // A value that is only a reference keeps its type.
@@ -75,11 +107,12 @@ internal sealed partial class AnsibleReferences(HostList list, Entry host)
             {
                 // Python spells them so.
                 ScalarValue { Kind: ScalarKind.Boolean } flag => flag.Text == "true" ? "True" : "False",
-                ScalarValue part => part.Text,
+                ScalarValue part => part.Spelling,
                 _ => throw new UnknownValueException("has a list or a mapping inside a text"),
             }
         );
-        return new ScalarValue(ScalarKind.String, text) { Origin = template.Origin };
+        // Braces that are left come from unsafe texts.
+        return new ScalarValue(ScalarKind.String, text) { Origin = template.Origin, IsUnsafe = true };
     }
 
     private Value Follow(Match reference, ScalarValue template, ImmutableArray<string> names)
@@ -97,8 +130,10 @@ internal sealed partial class AnsibleReferences(HostList list, Entry host)
                         + "a variable of a role"
                 ),
         };
-        Characters += Measure(value);
-        return Characters <= MaxCharacters
+        var length = Measure(value);
+        _characters += length;
+        list.ReferencedCharacters += length;
+        return _characters <= MaxCharacters
             ? value
             : throw new UnknownValueException($"expands to more than {Limits.Count(MaxCharacters)} characters");
 

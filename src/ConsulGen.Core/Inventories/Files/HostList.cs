@@ -24,15 +24,10 @@ internal sealed partial class HostList
     /// <summary>The indexes in the text at which used keys and values start.</summary>
     private readonly HashSet<int> _used = [];
     private readonly HashSet<Value> _usedWhole = new(ReferenceEqualityComparer.Instance);
-
-    /// <summary>The texts that Ansible has marked as no template.</summary>
-    private readonly HashSet<Value> _unsafe = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<string, List<string>> _privateAddressVariables = [];
     private readonly Lazy<(Value, string)?> _oddItem;
-    private HashSet<string>? _groups;
-    private ILookup<string, (string Group, ScalarValue Host)>? _hosts;
+    private readonly Dictionary<string, Entry> _groupVariables;
     private SourceSpan? _redaction;
-    private int _remainingSteps = 400 * Limits.Hosts;
 
     public HostList(SourceText source)
     {
@@ -43,10 +38,10 @@ internal sealed partial class HostList
         if (!IsTooLarge && source.Text.AsSpan().TrimStart().StartsWith('{'))
             _root = ConfigText.Read(source, _syntax, maxJsonValues: Limits.HostListValues);
         // Ansible wraps all text from a cloud's API: variables, and also the names of hosts and groups.
-        if (_root is not null && source.Text.Contains(UnsafeKey, StringComparison.Ordinal))
-            _root = _root.Select(entry => Unwrap(entry.Value));
+        _root = _root?.Select(entry => Normalize(entry.Value));
         Encrypted = new EncryptedVariables(_root);
         _oddItem = new(() => AnsibleExportShape.FindOddItem(_root!));
+        _groupVariables = AnsibleExportShape.ListGroupVariables(_root ?? MapValue.Empty);
         _hasRedactions = source.Text.Contains(Redacted, StringComparison.Ordinal);
         // Redactions can break the syntax: a redacted number has no quotes, and redacted keys can repeat. So a syntax
         // error in such a file counts as a redaction.
@@ -60,6 +55,15 @@ internal sealed partial class HostList
 
     /// <summary>Records each encrypted variable that <see cref="Variable"/> reads.</summary>
     public EncryptedVariables Encrypted { get; }
+
+    /// <summary>The groups, if this is an export of Ansible.</summary>
+    public AnsibleGroups Groups => field ??= new(this, _root!);
+
+    /// <summary>The characters that Ansible's references have given on all hosts.</summary>
+    public long ReferencedCharacters { get; set; }
+
+    /// <summary>The first variable that was read so far, and that the export has on a group. Null if none.</summary>
+    public Entry? HiddenVariable { get; private set; }
 
     /// <summary>The first part of an Ansible export that has an unknown shape. Null if there is none.</summary>
     private (Value Item, string Expected)? OddItem => _oddItem.Value;
@@ -205,17 +209,10 @@ internal sealed partial class HostList
 
     /// <summary>Whether Ansible would render a text. In other files, and in an unsafe text, braces are text.</summary>
     public bool IsTemplate(ScalarValue text) =>
-        Jinja().IsMatch(text.Text) && _root!["_meta"] is not null && !_unsafe.Contains(text);
+        Jinja().IsMatch(text.Text) && _root!["_meta"] is not null && !text.IsUnsafe;
 
     /// <summary>The groups of an Ansible export that have hosts or children, in the order of the file.</summary>
     public IEnumerable<string> ListGroups() => Keys().Where(name => name is not ("_meta" or "all" or "ungrouped"));
-
-    /// <summary>Whether this is a valid Ansible export without a host or a filled group of this name.</summary>
-    public bool Lacks(string name) =>
-        _root!["_meta"] is not null && OddItem is null && !Keys().Contains(name) && FindHost(name) is null;
-
-    /// <summary>The groups directly below a group of an Ansible export.</summary>
-    public IEnumerable<string> ListChildren(string group) => Names(group, "children").Select(child => child.Text);
 
     /// <summary>The hosts of a plain map, each with its address or variables.</summary>
     /// <exception cref="HostListException">The file has one of the other formats.</exception>
@@ -231,7 +228,8 @@ internal sealed partial class HostList
     /// <exception cref="HostListException">The output is missing, sensitive, or no map.</exception>
     public IEnumerable<Entry> FromTerraform(YamlScalar name)
     {
-        var output = Get(_root, name.Text) ?? throw NotFound(name.Span, "output", name.Text, Keys());
+        var output = Get(_root, name.Text)
+            ?? throw NotFound(name.Span, "output", name.Text, Suggestion.Ask(name.Text, Keys()));
         var subject = $"The output `{name.Text.Truncate()}`";
         if (Get(output, "sensitive") is ScalarValue { Text: "true" })
             throw new HostListException(
@@ -248,8 +246,8 @@ internal sealed partial class HostList
             );
     }
 
-    /// <param name="pattern">Groups as in Ansible: unions apply first, then <c>&amp;</c>, then <c>!</c>.</param>
-    /// <exception cref="HostListException">The file has another format, or lacks a group.</exception>
+    /// <summary>The hosts that a pattern selects. Like Ansible, it skips the names that match nothing.</summary>
+    /// <exception cref="HostListException">The file has another format, or the pattern is invalid.</exception>
     public IEnumerable<Entry> FromAnsible(YamlScalar pattern)
     {
         if (Get(_root, "_meta") is not { } meta)
@@ -264,41 +262,50 @@ internal sealed partial class HostList
                 $"Expected {expected} here. ConsulGen can't tell which hosts this export has.",
                 "Write the file with `ansible-inventory --list`."
             );
-        var terms = pattern
-            .Text.Split([':', ','], StringSplitOptions.TrimEntries)
-            .ToLookup(
-                term => term.StartsWith('&') || term.StartsWith('!') ? term[0] : ':',
-                term => Members(term.TrimStart('&', '!'), pattern.Span)
-            );
-        var hosts = terms.Contains(':') ? terms[':'].SelectMany(group => group) : Members("all", pattern.Span);
-        foreach (var others in terms['&'])
-            hosts = [.. hosts.IntersectBy(others.Select(h => h.Text), h => h.Text)];
-        return hosts
-            .ExceptBy(terms['!'].SelectMany(group => group).Select(h => h.Text), h => h.Text)
-            .Select(h => new Entry(h.Text, h.Span, Get(Get(meta, "hostvars"), h.Text) ?? MapValue.Empty));
+        return Groups
+            .Select(pattern)
+            .Hosts.Select(h => new Entry(h.Text, h.Span, Get(Get(meta, "hostvars"), h.Text) ?? MapValue.Empty));
     }
+
+    /// <summary>The error for a name in a pattern that matches nothing.</summary>
+    public HostListException GroupNotFound(string name, SourceSpan at) =>
+        NotFound(at, name.AsSpan().ContainsAny("*?[~") ? "group or host like" : "group", name, Groups.Suggest(name));
 
     private Value? FindVariable(Value host, string path)
     {
+        if (_groupVariables.Count > 0 && _groupVariables.TryGetValue(path.Split('.')[0], out var ofGroup))
+            HiddenVariable ??= ofGroup with { KeySpan = Use(ofGroup.KeySpan) };
         Value? value = host;
         foreach (var key in path.Length == 0 ? [] : path.Split('.'))
             value = value is not null && DescribeUnknown(value) is not null ? value : Get(value, key);
         return value is ScalarValue { Kind: ScalarKind.Null } ? null : value;
     }
 
-    private Value Unwrap(Value value) =>
+    /// <summary>Unwraps the texts that are no templates, and spells numbers as Ansible prints them.</summary>
+    private Value Normalize(Value value) =>
         value switch
         {
-            MapValue { Entries: [{ Key: UnsafeKey, Value: var inner }] } => MarkUnsafe(Unwrap(inner)),
-            MapValue map => map.Select(entry => Unwrap(entry.Value)),
-            ListValue list => list.With([.. list.Items.Select(Unwrap)]),
+            MapValue { Entries: [{ Key: UnsafeKey, Value: var inner }] } => Normalize(inner).ReplaceScalars(MarkUnsafe),
+            MapValue map => map.Select(this, static (entry, list) => list.Normalize(entry.Value)),
+            ListValue list => list.With([.. list.Items.Select(Normalize)]),
+            ScalarValue { Kind: ScalarKind.Integer or ScalarKind.Float } number => Spell(number),
             ScalarValue or SecretValue or PendingMerge => value,
         };
 
-    private Value MarkUnsafe(Value value)
+    private static ScalarValue MarkUnsafe(ScalarValue text) =>
+        text.Kind == ScalarKind.String ? new(text.Kind, text.Text) { Origin = text.Origin, IsUnsafe = true } : text;
+
+    /// <summary>Consul's JSON makes an integer of <c>2.0</c>, but Python keeps a float, and prints it so.</summary>
+    private ScalarValue Spell(ScalarValue number)
     {
-        _unsafe.UnionWith(value.Leaves());
-        return value;
+        var written = Source.Text.AsSpan(Source.IndexOf(number.Span.Line, number.Span.Column), number.Span.Length);
+        var value = written.ContainsAny(".eE") ? double.Parse(written, CultureInfo.InvariantCulture) : double.NaN;
+        if (!double.IsFinite(value))
+            return number;
+        var format = Math.Abs(value) is >= 1e15 and < 1e16 ? "F1" : "R";
+        var text = value.ToString(format, CultureInfo.InvariantCulture).Replace('E', 'e');
+        var spelling = text.AsSpan().ContainsAny('.', 'e') ? text : text + ".0";
+        return new ScalarValue(ScalarKind.Float, number.Text) { Origin = number.Origin, Spelling = spelling };
     }
 
     /// <exception cref="HostListException">A host is neither an address nor an object.</exception>
@@ -316,39 +323,15 @@ internal sealed partial class HostList
         {
             MapValue map => new JsonObject(map.Entries.Select(e => KeyValuePair.Create(e.Key, CopyWhole(e.Value)))),
             ScalarValue { Kind: ScalarKind.String } text => CopyText(text),
-            ScalarValue other => JsonNode.Parse(other.Text),
+            ScalarValue other => JsonNode.Parse(other.Spelling),
             ListValue list => new JsonArray([.. list.Items.Select(CopyWhole)]),
             SecretValue or PendingMerge => throw new UnreachableException("JSON has only scalars, lists and maps."),
         };
 
     private JsonNode CopyText(ScalarValue text) =>
-        _unsafe.Contains(text) && Jinja().IsMatch(text.Text)
+        text.IsUnsafe && Jinja().IsMatch(text.Text)
             ? new JsonObject { [UnsafeKey] = text.Text }
-            : JsonValue.Create(text.Text);
-
-    /// <summary>The hosts of a group and of its children, at any depth, or the host with this name.</summary>
-    private List<ScalarValue> Members(string group, SourceSpan at)
-    {
-        // Collect the children too, because an empty group appears only as the child of another.
-        _groups ??= [.. Keys().SelectMany(name => Names(name, "children").Select(c => c.Text).Append(name))];
-        if (!_groups.Contains(group))
-            return [FindHost(group) ?? throw NotFound(at, "group", group, _groups)];
-        List<ScalarValue> hosts = [];
-        HashSet<string> seen = [group];
-        Queue<string> waiting = new([group]);
-        while (waiting.TryDequeue(out var name))
-        {
-            hosts.AddRange(Names(name, "hosts"));
-            foreach (var child in Names(name, "children"))
-                if (seen.Add(child.Text))
-                    waiting.Enqueue(child.Text);
-        }
-
-        _remainingSteps -= hosts.Count + seen.Count;
-        if (_remainingSteps <= 0)
-            throw new HostListException(at, "The inventory selects too many groups.", "Use fewer groups.");
-        return hosts;
-    }
+            : JsonValue.Create(text.Spelling);
 
     private List<string> FindPrivateAddressVariables(string? chosen)
     {
@@ -372,38 +355,10 @@ internal sealed partial class HostList
     /// <summary>The text of a host's variable, which doesn't count as used. Empty if it has none.</summary>
     private static string Peek(Value host, string name) => (host as MapValue)?.Text(name) ?? "";
 
-    private ScalarValue? FindHost(string name)
-    {
-        _hosts ??= (
-            from parent in _root!.Entries
-            from member in ((parent.Value as MapValue)?["hosts"]).ListItems<ScalarValue>()
-            select (Group: parent.Key, Host: member)
-        ).ToLookup(pair => pair.Host.Text);
-        if (!_hosts.Contains(name))
-            return null;
-        // Mark the host and the keys that lead to it as used, so that the export keeps them.
-        var (group, host) = _hosts[name].First();
-        Get(Get(_root, group), "hosts");
-        Use(host.Span);
-        return host;
-    }
-
-    private List<ScalarValue> Names(string group, string key)
-    {
-        List<ScalarValue> names = [.. Get(Get(_root, group), key).ListItems<ScalarValue>()];
-        foreach (var name in names)
-        {
-            Use(name.Span);
-            NoteRedaction(name.Text, name.Span);
-        }
-
-        return names;
-    }
-
     private IEnumerable<string> Keys() => _root!.Entries.Select(e => e.Key);
 
     /// <summary>Returns the value at a key, and records that the key is used. Null if it is missing.</summary>
-    private Value? Get(Value? parent, string key)
+    public Value? Get(Value? parent, string key)
     {
         if (parent is not MapValue map)
             return null;
@@ -422,17 +377,18 @@ internal sealed partial class HostList
         return null;
     }
 
-    private void NoteRedaction(string text, SourceSpan span)
+    /// <summary>Records that a text was read, in case Ansible has redacted a part of it.</summary>
+    public void NoteRedaction(string text, SourceSpan span)
     {
         if (text.Contains(Redacted, StringComparison.Ordinal))
             _redaction ??= span;
     }
 
-    private HostListException NotFound(SourceSpan at, string kind, string name, IEnumerable<string> known) =>
+    private HostListException NotFound(SourceSpan at, string kind, string name, string? question) =>
         new(
             at,
             $"{Source.Path} has no {kind} `{name.Truncate()}`.",
-            Suggestion.Ask(name, known) ?? "Check the name, and export the hosts again."
+            question ?? "Check the name, and export the hosts again."
         );
 
     [GeneratedRegex(@"\{[{%]")]

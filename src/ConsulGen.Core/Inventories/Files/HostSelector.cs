@@ -71,7 +71,9 @@ internal sealed class HostSelector(HostList list)
         var value = list.Variable(host.Value, name);
         if (value is null)
             return Missing;
-        if (value is not ScalarValue scalar || list.IsTemplate(scalar) || FindRoleVariable(name) is not null)
+        if (value is not ScalarValue { Kind: not ScalarKind.Float } scalar)
+            return Unusual;
+        if (list.IsTemplate(scalar) || FindRoleVariable(name) is not null)
             return Unusual;
         // A text that no condition wants can be a secret, and stays masked. The mask of a number is 0, which someone
         // could want.
@@ -87,14 +89,15 @@ internal sealed class HostSelector(HostList list)
     /// would silently get no agent.</exception>
     private bool Meets(Entry host, YamlScalar name, List<YamlScalar> wanted)
     {
-        if (list.Variable(host.Value, name.Text) is not { } value)
+        var references = new AnsibleReferences(list, host);
+        var (value, problem) = references.Peek(name.Text, list.Variable(host.Value, name.Text));
+        if (value is null && problem is null)
             return wanted.Exists(word => word.IsNull);
         var isCompared = wanted.Exists(word => !word.IsNull);
-        var problem = list.DescribeUnknown(value);
         if (problem is not null || (isCompared && value is not ScalarValue))
             throw Refuse(
                 problem ?? "is a list or a mapping",
-                "Give it a plain value in Ansible, or select these hosts by their group."
+                "Give it a plain value or a plain reference in Ansible, or select these hosts by their group."
             );
         var isMet = value is ScalarValue scalar && wanted.Exists(word => !word.IsNull && Matches(scalar, word));
         var role = FindRoleVariable(name.Text);
@@ -103,8 +106,8 @@ internal sealed class HostSelector(HostList list)
                 "is no known role",
                 $"In Ansible, set it to `{role.ServerValues[0]}` or `{role.ClientValue}`."
             );
-        if (isMet || role is not null)
-            list.Use(value.Span);
+        if (isMet || role is not null || value is ScalarValue { Kind: ScalarKind.Float })
+            references.Use(value!);
         return isMet;
 
         HostListException Refuse(string reason, string help) =>
@@ -114,7 +117,7 @@ internal sealed class HostSelector(HostList list)
     /// <summary>Without quotes, <c>yes</c> and <c>True</c> also match the boolean that Ansible makes of them.</summary>
     private static bool Matches(ScalarValue variable, YamlScalar wanted)
     {
-        if (AreEqual(variable.Text, wanted.Text))
+        if (AreEqual(variable.Text, wanted.Text) || variable.Spelling == wanted.Text)
             return true;
         var (kind, text) = CoreSchema.Resolve(wanted);
         var flag = kind == ScalarKind.Boolean ? text == "true" : CoreSchema.ReadOldBoolean(wanted);

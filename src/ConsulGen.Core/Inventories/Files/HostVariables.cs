@@ -15,9 +15,6 @@ internal sealed class HostVariables(HostList list)
     /// <summary>The hosts whose variable only Ansible knows, with the position of the first one's.</summary>
     private readonly Dictionary<(string Name, string Problem), (SourceSpan Span, HashSet<string> Hosts)> _unknown = [];
 
-    /// <summary>The characters that references have given on all hosts.</summary>
-    private long _characters;
-
     /// <summary>The places in the inventory that list a variable which no selected host has.</summary>
     public IEnumerable<YamlScalar> Missing => _names.Where(name => !_found.Contains(name.Text));
 
@@ -37,13 +34,6 @@ internal sealed class HostVariables(HostList list)
     /// <returns>Whether there is one. Each of its uses would then be a finding too.</returns>
     public bool ReportUnknown(FindingBag findings)
     {
-        if (_characters > Limits.ExpandedText)
-            Limits.Report(
-                findings,
-                _names.First().Span,
-                $"{Limits.Count(Limits.ExpandedText)} characters after Ansible's references are replaced",
-                "List fewer variables, or use shorter ones."
-            );
         foreach (var ((name, problem), (span, hosts)) in _unknown)
             findings.Add(
                 HostsFrom.Rule,
@@ -81,19 +71,13 @@ internal sealed class HostVariables(HostList list)
     private (Value? Value, string? Problem) Resolve(Entry host, string name) =>
         _values.GetOrAdd((host, name), _ =>
         {
-            var references = _hosts[host];
-            var before = references.Characters;
             try
             {
-                return (_characters > Limits.ExpandedText ? null : references.Read(name), null);
+                return (_hosts[host].Read(name), null);
             }
             catch (UnknownValueException e)
             {
                 return (null, e.Message);
-            }
-            finally
-            {
-                _characters += references.Characters - before;
             }
         });
 
@@ -120,8 +104,11 @@ internal sealed class HostVariables(HostList list)
                 span,
                 text.Text.Replace("${", "$${", StringComparison.Ordinal),
                 plain: false
-            ),
-            ScalarValue other => new YamlScalar(span, other.Text, plain: true),
+            )
+            {
+                IsUnsafe = text.IsUnsafe,
+            },
+            ScalarValue other => new YamlScalar(span, other.Spelling, plain: true),
             ListValue items => new YamlSequence(span, [.. items.Items.Select(Convert)]),
             SecretValue or PendingMerge => throw new UnreachableException("JSON has only scalars, lists and maps."),
         };

@@ -14,6 +14,8 @@ public sealed class HostsFrom
 
     public const string Rule = "invalid-hosts-from";
 
+    private const string AbsentGroupRule = "absent-group";
+
     private const string RoleRule = "role-differs-from-ansible";
 
     private const string EmptyGroupHelp =
@@ -28,12 +30,12 @@ public sealed class HostsFrom
     /// <summary>The group of each host that the current datacenter has taken from a file.</summary>
     private readonly Dictionary<string, (YamlScalar Name, string Path)> _taken = [];
 
-    /// <summary>The traits that select each host of a file, in ordinal order.</summary>
-    private readonly Dictionary<(HostList List, string Host), List<YamlNode>> _traits = [];
+    /// <summary>The traits that select each host of a file, by priority and then by name.</summary>
+    private readonly Dictionary<(HostList List, string Host), List<YamlScalar>> _traits = [];
 
     /// <summary>The new exports from Ansible, by the path of the file that they replace.</summary>
     private readonly Dictionary<string, SourceText> _exports = [];
-    private YamlScalar? _ansibleInventory;
+    private AnsibleInput? _ansible;
     private HostDatacenters _datacenters = new();
     private FindingBag _findings = new();
     private int _remainingHosts = 4 * Limits.Hosts;
@@ -46,7 +48,9 @@ public sealed class HostsFrom
 
     /// <summary>The new content of the files that were exported from Ansible: only what the inventory uses.</summary>
     internal IEnumerable<SourceText> Exports =>
-        _exports.Select(export => new SourceText(export.Key, _lists[export.Value].WriteUsed()));
+        from export in _exports
+        where _lists[export.Value].SyntaxError is null
+        select new SourceText(export.Key, _lists[export.Value].WriteUsed());
 
     /// <summary>The whole files, as Git would get them, each with the value that names it.</summary>
     internal IEnumerable<(SourceText File, SourceSpan Name)> WholeLists =>
@@ -62,7 +66,9 @@ public sealed class HostsFrom
     /// <returns>Null if a file can't be read.</returns>
     internal YamlMapping? Expand(YamlMapping root, FindingBag findings)
     {
-        _ansibleInventory = (root["deploy"] as YamlMapping)?["ansible_inventory"] as YamlScalar;
+        // The findings of `deploy` are reported when the inventory is read.
+        var deploy = new ValueReader(new FindingBag()).Map(root, "deploy", level: null, ValueRules.Plain);
+        _ansible = AnsibleInput.Read(deploy);
         // The first pass learns what is needed from each file. The second one points into copies without the rest.
         ExpandDatacenters(root);
         foreach (var variables in _variables.Values)
@@ -78,7 +84,7 @@ public sealed class HostsFrom
         // The agents of such hosts would conflict in each of their settings.
         _isUnreadable |= _datacenters.ReportShared(root, findings);
         foreach (var (list, selections) in _selections)
-            list.Encrypted.Report(selections, findings);
+            ReportReads(list, selections);
         var defaults = root.Entries.FirstOrDefault(entry => entry.Key.Text == Key);
         if (defaults is { Value: YamlMapping } && _lists.Count == 0 && !_isUnreadable)
             UnusedSettings.Report(
@@ -89,6 +95,26 @@ public sealed class HostsFrom
                 "Add a `hosts_from` to `servers` or `clients`, such as `hosts_from: { group: consul }`. Or remove it."
             );
         return _isUnreadable ? null : expanded;
+    }
+
+    /// <summary>Reports the problems with all that was read from one file.</summary>
+    private void ReportReads(HostList list, List<(SourceSpan At, HostsFromOptions Options)> selections)
+    {
+        list.Encrypted.Report(selections, _findings);
+        if (list.HiddenVariable is { } variable)
+            _findings.Add(
+                Rule,
+                variable.KeySpan with { Source = list.Source },
+                $"This export has `{variable.Key.Truncate()}` on a group, but ConsulGen reads only hosts' variables.",
+                "Export the hosts with `ANSIBLE_INVENTORY_EXPORT=false ansible-inventory --list`, without `--export`."
+            );
+        if (list.ReferencedCharacters > Limits.ExpandedText)
+            Limits.Report(
+                _findings,
+                selections[0].At,
+                $"{Limits.Count(Limits.ExpandedText)} characters after Ansible's references are replaced",
+                "List fewer variables, or use shorter ones."
+            );
     }
 
     private void ReportMissingVariables()
@@ -135,17 +161,17 @@ public sealed class HostsFrom
     {
         _traits.Clear();
         var traits = (root["traits"] as YamlMapping)?.Entries ?? [];
-        foreach (var (name, value) in traits.OrderBy(trait => trait.Key.Text, StringComparer.Ordinal))
+        var priorities = new TraitPriorities(root);
+        var ordered = traits.OrderBy(t => priorities[t.Key.Text]).ThenBy(t => t.Key.Text, StringComparer.Ordinal);
+        foreach (var (name, value) in ordered)
         {
             if (value is not YamlMapping trait || trait[Key] is not YamlMapping { Span: var at })
                 continue;
             var options = top.Override(trait);
             if (OpenList(at, options) is not { } list)
                 continue;
-            // An environment can lack a group, and Ansible exports no empty one. The trait is then unused.
-            if (options["group"]?.Text is { } group && AnsibleHosts.IsUsableName(group) && list.Lacks(group))
-                continue;
-            foreach (var host in Select(list, options, at) ?? [])
+            // An environment can lack a trait's groups, and Ansible exports no empty one. The trait is then unused.
+            foreach (var host in Select(list, options, at, needsHosts: false) ?? [])
                 _traits.GetOrAdd((list, host.Key), _ => []).Add(name);
         }
     }
@@ -168,7 +194,7 @@ public sealed class HostsFrom
         own = merger.SplitRanges(own, new(at, [.. selected.Select(h => new YamlEntry(h.Key, h.Key))]));
         var overrides = own.Entries.ToLookup(e => e.Key.Text, e => e.Value);
         var hosts = new List<YamlEntry>();
-        var traits = new Dictionary<string, List<YamlNode>>();
+        var traits = new Dictionary<string, List<YamlScalar>>();
         foreach (var (host, key) in selected)
         {
             var written = overrides[key.Text].LastOrDefault();
@@ -199,12 +225,14 @@ public sealed class HostsFrom
     internal static string ShortenName(string name) => Address.IsIP(name) ? name : name.Split('.')[0];
 
     /// <summary>Adds traits before those that the host names itself, so that the latter win.</summary>
-    private static YamlMapping Add(List<YamlNode> traits, YamlMapping host)
+    private static YamlMapping Add(List<YamlScalar> traits, YamlMapping host)
     {
         // The schema check reports other types.
         if (host["traits"] is not (null or YamlSequence or { IsNull: true }))
             return host;
-        var all = new YamlSequence(host.Span, [.. traits, .. (host["traits"] as YamlSequence)?.Items ?? []]);
+        var written = (host["traits"] as YamlSequence)?.Items ?? [];
+        var selected = traits.Where(trait => !written.Any(name => (name as YamlScalar)?.Text == trait.Text));
+        var all = new YamlSequence(host.Span, [.. selected, .. written]);
         return host.With([.. host.Entries.Where(e => e.Key.Text != "traits"), Entry("traits", all)]);
     }
 
@@ -296,18 +324,21 @@ public sealed class HostsFrom
         var path = ReferencedFiles.Resolve(file.Text, file.Span);
         if (_exports.TryGetValue(path, out var known))
             return known;
-        var inventory = DeploySettings.Resolve(_ansibleInventory!.Text, _ansibleInventory.Span);
-        return _exports[path] = new SourceText($"(export of {inventory})", _files.Export(inventory));
+        return _exports[path] = new SourceText($"(export of {_ansible})", _files.Export(_ansible!));
     }
 
-    private bool IsExported(HostsFromOptions options) => _ansibleInventory is { IsNull: false } && options.IsAnsible;
+    private bool IsExported(HostsFromOptions options) => _ansible is not null && options.IsAnsible;
 
-    /// <summary>Each host with its address or variables. Null after a finding.</summary>
-    private List<Entry>? Select(HostList list, HostsFromOptions options, SourceSpan at)
+    /// <summary>Each host with its address or variables. Null after an error.</summary>
+    /// <param name="needsHosts">Whether an absent group is an error if the pattern selects no host.</param>
+    private List<Entry>? Select(HostList list, HostsFromOptions options, SourceSpan at, bool needsHosts)
     {
         try
         {
-            return _selectors.GetOrAdd(list, _ => new HostSelector(list)).Select(options, at);
+            var hosts = _selectors.GetOrAdd(list, _ => new HostSelector(list)).Select(options, at);
+            if (options["group"] is { } pattern)
+                ReportAbsentGroups(list, pattern, needsHosts);
+            return hosts;
         }
         catch (HostListException e)
         {
@@ -316,10 +347,30 @@ public sealed class HostsFrom
         }
     }
 
+    /// <exception cref="HostListException">The pattern needs hosts, and selects none without these groups.</exception>
+    private void ReportAbsentGroups(HostList list, YamlScalar pattern, bool needsHosts)
+    {
+        var (hosts, absent) = list.Groups.Select(pattern);
+        foreach (var name in absent)
+        {
+            if (hosts.Count > 0)
+                _findings.Add(
+                    AbsentGroupRule,
+                    pattern.Span,
+                    $"No group or host in {list.Source.Path} matches `{name.Truncate()}`, so the pattern skips it.",
+                    (list.Groups.Suggest(name) ?? "Check the name, and export the hosts again.")
+                        + $" If only other environments have it, add `{AbsentGroupRule}: \"your reason\"` to "
+                        + "`lint.ignore` of this one."
+                );
+            else if (needsHosts)
+                throw list.GroupNotFound(name, pattern.Span);
+        }
+    }
+
     /// <summary>Like <see cref="Select"/>, for a group, which needs hosts. Empty after a finding.</summary>
     private List<Entry> SelectMembers(HostList list, HostsFromOptions options, SourceSpan at)
     {
-        if (Select(list, options, at) is not { } hosts)
+        if (Select(list, options, at, needsHosts: true) is not { } hosts)
             return [];
         _remainingHosts -= hosts.Count;
         if (hosts.Count == 0)
@@ -396,17 +447,19 @@ public sealed class HostsFrom
 
         // Returns a valid value. An invalid one can be a secret, so it is reported without its text, and the host's
         // name takes its place.
-        YamlScalar Check(string what, string variable, Value? value, Func<string, bool> isValid)
+        YamlScalar Check(string what, string variable, Value? found, Func<string, bool> isValid)
         {
-            if (value is ScalarValue { Kind: ScalarKind.String or ScalarKind.Integer } scalar && isValid(scalar.Text))
-                return new YamlScalar(list.Use(scalar.Span), scalar.Text, plain: false);
-            var problem = value is null ? "is missing" : list.DescribeUnknown(value) ?? $"is not a valid {what}";
+            var references = new AnsibleReferences(list, host);
+            var (value, problem) = references.Peek(variable, found);
+            if (value is ScalarValue { Kind: not (ScalarKind.Boolean or ScalarKind.Null) } own && isValid(own.Spelling))
+                return new YamlScalar(references.Use(own), own.Spelling, plain: false);
+            problem ??= value is null ? "is missing" : $"is not a valid {what}";
             var help = $"Choose another variable with `{what}` in `hosts_from`, or set the host's `{what}` in `hosts`.";
             _findings.Add(
                 Rule,
-                value is null ? key.Span : value.Span with { Source = list.Source },
+                found is null ? key.Span : found.Span with { Source = list.Source },
                 $"`{variable.Truncate()}` of `{key.Text}` {problem}.",
-                value is null && options[what] is not null ? SuggestExport(list, help) : help
+                found is null && options[what] is not null ? SuggestExport(list, help) : help
             );
             return key;
         }

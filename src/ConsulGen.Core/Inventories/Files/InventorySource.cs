@@ -16,6 +16,9 @@ public sealed partial class InventorySource
     /// <summary>Increase it when a field, or a key of inventories, is removed or gets another meaning.</summary>
     public const int OwnFormat = 1;
 
+    /// <summary>Starts the names of the bases among the files. See <see cref="InventoryLayers"/>.</summary>
+    private const string BasePrefix = "(deployed base ";
+
     /// <summary>Keys that are merged already, or that say nothing new about the cluster that stores it.</summary>
     private static readonly ImmutableArray<string> SkippedKeys =
     [
@@ -76,15 +79,20 @@ public sealed partial class InventorySource
                 return null;
             if ((double?)root["format"] > OwnFormat)
                 return null;
-            var yaml = SecretHash().Replace(JoinLines(lines), m => _secrets.GetValueOrDefault(m.Value, m.Value));
-            return (new SourceText("(deployed)", yaml), (path, _) =>
-                new FileResult(files[path] is JsonArray file ? new SourceText(path, JoinLines(file)) : null)
+            return (new SourceText("(deployed)", ReadYaml(lines)), (path, _) =>
+                new FileResult(files[path] is JsonArray file ? new SourceText(path, ReadFile(path, file)) : null)
             );
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             return null;
         }
+
+        string ReadFile(string path, JsonArray lines) =>
+            path.StartsWith(BasePrefix, StringComparison.Ordinal) ? ReadYaml(lines) : JoinLines(lines);
+
+        string ReadYaml(JsonArray lines) =>
+            SecretHash().Replace(JoinLines(lines), hash => _secrets.GetValueOrDefault(hash.Value, hash.Value));
 
         static string JoinLines(JsonArray lines) => string.Join('\n', lines.Select(line => $"{line}"));
     }
@@ -107,7 +115,13 @@ public sealed partial class InventorySource
         if (deploy?.Entries.Where(e => e.Key.Text is "api" or "allow_http" or "hosts").ToList() is [_, ..] settings)
             lines.Add($"deploy: {Format(deploy.With(settings))}");
         var kept = root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text) && !ConfirmsDefault(e)));
-        AddLines(new YamlOverride(new FindingBag()).Flatten(kept), "", lines);
+        var layers = InventoryLayers.Split(new YamlOverride(new FindingBag()).Flatten(kept));
+        var bases = layers.SkipLast(1).Select((layer, i) => WriteBase(layer, $"{BasePrefix}{i + 1}).yml")).ToList();
+        foreach (var file in bases)
+            files[file.Path] = file;
+        if (bases.Count > 0)
+            lines.Add($"extends: [{string.Join(", ", bases.Select(file => YamlWriter.Word(file.Path)))}]");
+        AddLines(layers[^1], "", lines);
         var source = new JsonObject
         {
             ["format"] = OwnFormat,
@@ -118,6 +132,13 @@ public sealed partial class InventorySource
 
         static KeyValuePair<string, JsonNode?> ToJson(string name, SourceText file) =>
             new(name, JsonLines.List(file.Text.Split('\n')));
+    }
+
+    private SourceText WriteBase(YamlMapping layer, string name)
+    {
+        List<string> lines = [];
+        AddLines(layer, "", lines);
+        return new SourceText(name, string.Join('\n', lines));
     }
 
     /// <summary>At the top, a line such as <c>acl: false</c> changes nothing, so it needs no deployment.</summary>
@@ -155,6 +176,8 @@ public sealed partial class InventorySource
             ScalarKind.Null => "null",
             _ => scalar.Text,
         };
+        if (scalar.IsUnsafe && LiquidSource.HasTags(scalar.Text))
+            text = "!unsafe " + text;
         if (!_secretSpans.Contains(scalar.Span))
             return text;
         var hash = "hidden-" + new Content(text).Hash[..12];
@@ -164,8 +187,16 @@ public sealed partial class InventorySource
 
     private static string FormatKey(YamlScalar key) => YamlWriter.Word(key.Adds ? key.Text + "+" : key.Text);
 
-    private static IEnumerable<YamlEntry> Sort(YamlMapping map) =>
-        map.Entries.OrderBy(entry => entry.Key.Text, StringComparer.Ordinal);
+    /// <summary>By key. In a variable, which can become nginx's, <c>deny</c> stays before <c>allow</c>.</summary>
+    private static IEnumerable<YamlEntry> Sort(YamlMapping map)
+    {
+        var rules = map.Entries.Select(entry => entry.Key).Where(key => key.Text is "allow" or "deny");
+        var first = map[Nginx.FirstRule] is null && map["allow"] is not null
+            ? rules.MinBy(key => key.Span, SourceOrder.Instance)
+            : null;
+        return map.Entries.OrderBy(e => e.Key != first || first.Text == "allow")
+            .ThenBy(entry => entry.Key.Text, StringComparer.Ordinal);
+    }
 
     [GeneratedRegex("hidden-[0-9a-f]{12}")]
     private static partial Regex SecretHash();

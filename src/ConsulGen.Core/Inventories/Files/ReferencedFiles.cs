@@ -14,8 +14,7 @@ public delegate FileResult FileReader(string path, string? directory);
 public sealed record FileResult(SourceText? Text, string Problem = "");
 
 /// <summary>Returns the output of <c>ansible-inventory --list</c>.</summary>
-/// <param name="path">The path of <c>deploy.ansible_inventory</c>, from the current directory.</param>
-public delegate string AnsibleExporter(string path);
+public delegate string AnsibleExporter(AnsibleInput input);
 
 /// <summary>A template or policy, with the value that names it.</summary>
 /// <param name="Directory">That of the file with this value.</param>

@@ -84,6 +84,10 @@ public sealed class TemplateSet
                 replacements[name] = new OwnTemplate(entry, source, template);
             else
                 findings.Add(OwnTemplate.Describe(name, source, problem!));
+            // A model's own `role` or `hosts` can have other values.
+            if (template is not null && !LoadBuiltIn(name).Uses("role") && !LoadBuiltIn(name).Uses("hosts"))
+                foreach (var mistake in ComparedNames.FindMistakes(template))
+                    findings.Add(OwnTemplate.Describe(name, source, mistake));
         }
 
         return new(replacements) { LeftOut = [.. FindLeftOut(files)] };

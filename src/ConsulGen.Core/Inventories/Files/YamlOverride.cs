@@ -29,8 +29,8 @@ internal sealed class YamlOverride(FindingBag findings)
     public YamlMapping ApplyToHosts(YamlMapping lower, YamlMapping upper) => Apply(lower, upper, Section.Hosts);
 
     /// <summary>
-    /// A merged inventory that means the same as a file of its own: without <c>hosts_from</c>, and without ranges that
-    /// skip members.
+    /// A merged inventory that means the same as a file of its own: without <c>hosts_from</c> and <c>priority</c>,
+    /// and without ranges that skip members.
     /// </summary>
     public YamlMapping Flatten(YamlMapping root) => Flatten(root, Section.Level);
 
@@ -118,7 +118,9 @@ internal sealed class YamlOverride(FindingBag findings)
 
     private YamlMapping Flatten(YamlMapping map, Section section)
     {
-        var kept = map.Entries.Where(entry => section != Section.Level || entry.Key.Text != HostsFrom.Key);
+        var kept = map.Entries.Where(entry =>
+            section != Section.Level || entry.Key.Text is not (HostsFrom.Key or TraitPriorities.Key)
+        );
         return map.With(kept.SelectMany(ListMembers).Select(FlattenChild));
 
         YamlEntry FlattenChild(YamlEntry entry)
@@ -261,8 +263,16 @@ internal sealed class YamlOverride(FindingBag findings)
             YamlScalar scalar when HostRange.Parse(scalar.Text) is { } range && range.CanPairWith(hosts) =>
                 new YamlScalar(scalar.Span, range[index], plain: false),
             YamlSequence list => new YamlSequence(list.Span, [.. list.Items.Select(item => Pick(item, hosts, index))]),
-            YamlMapping map => map.With(map.Entries.Select(e => e with { Value = Pick(e.Value, hosts, index) })),
+            YamlMapping map => map.With(map.Entries.Select(PickInEntry)),
             YamlScalar => node,
         };
+
+        YamlEntry PickInEntry(YamlEntry entry)
+        {
+            var key = entry.Key;
+            if (!key.Overrides.IsEmpty)
+                key = new(key.Span, key.Text, plain: false) { Overrides = [.. key.Overrides.Select(PickInEntry)] };
+            return new YamlEntry(key, Pick(entry.Value, hosts, index));
+        }
     }
 }

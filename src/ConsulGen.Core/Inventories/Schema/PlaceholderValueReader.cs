@@ -27,10 +27,10 @@ internal sealed class PlaceholderValueReader(FindingBag findings)
     public Value? Read(Value value, Origin origin, ValuePlace place, bool isExpanded)
     {
         // A shortcut for the most common case, such as an address in a URL.
-        if (value is ScalarValue { Kind: ScalarKind.String, Text: var text } && IsPlainText(text, place))
+        if (value is ScalarValue { Kind: ScalarKind.String } text && IsPlainText(text.Text, place))
             return value.Span.Via == origin.Span.Via && value.Origin == origin
                 ? value
-                : new ScalarValue(ScalarKind.String, text) { Origin = origin };
+                : new ScalarValue(ScalarKind.String, text.Text) { Origin = origin, IsUnsafe = text.IsUnsafe };
         return value is ScalarValue
             ? ReadAsYaml(value, origin, place, isExpanded)
             : _collections.GetOrAdd((value, origin.Span, place), _ => ReadAsYaml(value, origin, place, isExpanded));
@@ -46,7 +46,7 @@ internal sealed class PlaceholderValueReader(FindingBag findings)
 
     private Value? ReadAsYaml(Value value, Origin origin, ValuePlace place, bool isExpanded)
     {
-        var isSpliced = value is ListValue && place.Path[^1] is null;
+        var isSpliced = value is ListValue && place.IsListItem;
         if (isSpliced)
             place = place.Parent!;
         var node = ToYaml(value, origin.Span, place, isSpliced);
@@ -83,7 +83,10 @@ internal sealed class PlaceholderValueReader(FindingBag findings)
         var owner = span.Via is { } source ? source with { Span = SourceSpan.None } : null;
         return value switch
         {
-            ScalarValue scalar => new YamlScalar(span, scalar.Spelling, plain: !IsText(scalar, place)),
+            ScalarValue scalar => new YamlScalar(span, scalar.Spelling, plain: !IsText(scalar, place))
+            {
+                IsUnsafe = scalar.IsUnsafe,
+            },
             ListValue list => new YamlSequence(span, [.. list.Items.Select(ConvertItem)]),
             // The order of the file matters for nginx's access rules.
             MapValue map => new YamlMapping(

@@ -28,6 +28,11 @@ internal sealed class ValuePlace
     /// <summary>The keys from the level to here. A null stands for the items of a list.</summary>
     public ImmutableArray<string?> Path { get; }
 
+    public bool IsListItem => Path is [.., null];
+
+    /// <summary>Whether a text here is rendered as a Liquid template.</summary>
+    public bool HoldsLiquid => Path is ["files", _, "text"] or ["apps", _, "policy"] or ["apps", _, "files", _, "text"];
+
     /// <summary>Null where any value is allowed, and below an unknown key.</summary>
     public JsonSchema? Schema { get; }
 

@@ -93,6 +93,6 @@ internal sealed class AppReader(FindingBag findings)
         bool Matches(string text) =>
             definition.Text("pattern") is { } pattern
                 ? Regex.IsMatch(text, $@"^({pattern})\z", RegexOptions.None, TimeSpan.FromSeconds(5))
-                : NamePatterns.IsUser(text);
+                : NamePatterns.IsAccount(text);
     }
 }

@@ -47,7 +47,7 @@ internal sealed partial class AppTemplateReader(FindingBag findings)
 
     private AppTemplate? Parse(Value? value, Placeholders placeholders)
     {
-        if (value is not ScalarValue source)
+        if (value is not ScalarValue source || placeholders.HasFailed(source))
             return null;
         var template = _parsed.GetOrAdd((source.Text, source.Span), _ => Parse(source));
         return template is null ? null : new AppTemplate(source, template, placeholders.All());
@@ -55,9 +55,11 @@ internal sealed partial class AppTemplateReader(FindingBag findings)
 
     private Template? Parse(ScalarValue source)
     {
-        var (template, problem) = Template.Parse(source.Text, dropsTagLines: true);
+        var (template, problem) = Template.Parse(LiquidSource.Read(source), dropsTagLines: true);
         if (problem is not null)
             AppTemplate.Report(source, problem, findings);
+        foreach (var mistake in template is null ? [] : ComparedNames.FindMistakes(template))
+            AppTemplate.Report(source, mistake, findings);
         return template;
     }
 

@@ -16,7 +16,10 @@ internal sealed class CustomFileReader(FindingBag findings)
         if (own.IsEmpty)
             return [];
         var facts = placeholders.All();
-        return [.. own.Select(e => Read(e, facts)).OfType<CustomFile>()];
+        // A text whose placeholder has a finding is no template yet.
+        return [.. own.Select(e => Read(e, facts)).OfType<CustomFile>().Where(f => !IsUnexpanded(f))];
+
+        bool IsUnexpanded(CustomFile file) => file.IsInline && placeholders.HasFailed(file.Source);
     }
 
     private CustomFile? Read(Entry entry, MapValue facts)
@@ -68,13 +71,13 @@ internal sealed class CustomFileReader(FindingBag findings)
 
         string User(string key)
         {
-            if (map.Text(key) is not { } name || NamePatterns.IsUser(name))
+            if (map.Text(key) is not { } name || NamePatterns.IsAccount(name))
                 return map.Text(key) ?? "root";
             findings.Add(
                 "invalid-name",
                 map[key]!.Span,
                 $"`{name.Truncate()}` can't be the `{key}` of a file.",
-                NamePatterns.UserHelp
+                NamePatterns.AccountHelp
             );
             return "root";
         }

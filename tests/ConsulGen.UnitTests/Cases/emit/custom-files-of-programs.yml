@@ -12,10 +12,12 @@ datacenters:
           address: 10.0.1.1
           services: { web-1: { name: web, port: 80 } }
           files:
-            extra: { dest: /etc/consul.d/notes.txt, text: "{{ name }} {{ agent.data_dir }} {{ services | map: 'id' }}" }
+            extra:
+              dest: /etc/consul.d/notes.txt
+              text: "{{ name }} {{ agent.data_dir }} {{ services | map: 'id' | join }}"
             kernel: { dest: /etc/sysctl.d/70-own.conf, text: "vm.swappiness = 7" }
             masq: { dest: /etc/dnsmasq.d/own.conf, text: "# {{ datacenters[0].servers | map: 'zone' | join: ' ' }}" }
-            stub: { dest: /etc/unbound/own.conf, text: "# {{ datacenters[0].servers | map: 'node_name' }}" }
+            stub: { dest: /etc/unbound/own.conf, text: "# {{ datacenters[0].servers | map: 'node_name' | join: '' }}" }
             peers:
               dest: /etc/peers
               text: |

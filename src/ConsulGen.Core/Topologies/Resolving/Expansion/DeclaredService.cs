@@ -46,7 +46,7 @@ internal sealed class DeclaredService
     {
         if (_shared is not null)
             return [_shared];
-        var loop = _loop is null ? null : placeholders.ExpandValue(_loop, "services", Entry.Key, "loop");
+        var loop = _loop is null ? null : placeholders.ExpandLoop(_loop, Entry.Key);
         if (loop is null or ScalarValue { Kind: ScalarKind.Null })
             return [Expand(item: null, placeholders)];
         // The schema check reports other types, and a placeholder without a value has its own finding.

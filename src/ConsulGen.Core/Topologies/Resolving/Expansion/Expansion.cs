@@ -19,6 +19,9 @@ internal sealed class Expansion(FindingBag findings, PlaceholderValueReader valu
 
     public ItemKeys ItemKeys => field ??= new();
 
+    /// <summary>For the variables that templates can read, which have a limit of their own.</summary>
+    public Expansion ForTemplates => field ??= CreatePreview();
+
     /// <summary>For placeholders that are expanded again later. It drops their counts and findings.</summary>
     public Expansion CreatePreview() => new(new FindingBag(), Values);
 

@@ -22,6 +22,9 @@ internal sealed class HostFacts(string inventory, string datacenter, HostEntry h
 
     public string Name => host.Name;
 
+    /// <inheritdoc cref="HostEntry.ListedVariables"/>
+    public IReadOnlyList<string>? ListedVariables => host.ListedVariables;
+
     /// <summary>The host's <c>ansible_name</c>, before its placeholders are expanded. Null if it has none.</summary>
     public ScalarValue? AnsibleName { get; init; }
 

@@ -11,6 +11,8 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 internal sealed class ItemKeys
 {
+    private const string EssentialRule = "unused-item-key";
+
     /// <summary>The placeholders that had a value for some item.</summary>
     private readonly HashSet<(string Name, SourceSpan Span)> _found = [];
 
@@ -85,7 +87,7 @@ internal sealed class ItemKeys
             );
         else
             findings.Add(
-                UnusedSettings.Rule,
+                IsEssential(key) ? EssentialRule : UnusedSettings.Rule,
                 suspect.Service.KeySpan with { Via = new(suspect.Key.KeySpan, host) },
                 $"An item's `{key}` has no effect, because the service `{service}` doesn't use it.",
                 $"Set `{key}: \"${{item.{key}}}\"` in the service, or remove the key from the items."
@@ -101,11 +103,14 @@ internal sealed class ItemKeys
             && (key.Equals(wanted, StringComparison.OrdinalIgnoreCase) || Suggestion.IsOneEditAway(key, wanted));
     }
 
+    /// <summary>Without these keys, an instance has the wrong address, or is always healthy.</summary>
+    private static bool IsEssential(string key) => key is "address" or "check" or "checks";
+
     /// <summary>Whether an unused key is one of Consul that the instance lacks. Names can be mere labels.</summary>
     private static bool IsDropped(Entry key, MapValue service) =>
         DefinitionKeys.IsSet(MapValue.Sorted([key]), key.Key)
         && key.Key != "name"
-        && (key.Key is "check" or "checks" or "id" || service[key.Key] is null)
+        && (IsEssential(key.Key) || key.Key == "id" || service[key.Key] is null)
         && AgentKeys.Instance.Find("service.", key.Key) is not null;
 
     /// <param name="Meant">The placeholder that resembles the key. Null if the key is one of Consul.</param>

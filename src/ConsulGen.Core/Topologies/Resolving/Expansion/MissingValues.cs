@@ -35,12 +35,7 @@ internal static class MissingValues
             .ToList();
         var question = Suggestion.For(name, known) is { } close ? $"Did you mean `${{{close}}}`?" : null;
         if (name.StartsWith("vars.", StringComparison.Ordinal))
-            return (
-                $"{placeholder} has no value, because it is not in `vars`.",
-                question
-                    ?? "Add it to `vars` of this host, its group or its datacenter. To take it from Ansible, list it "
-                        + "in `hosts_from.vars`."
-            );
+            return ExplainVariable(name, facts, vars, question);
         if (question is null && name.StartsWith(Pool.ValuePlaceholder, StringComparison.Ordinal))
             return (
                 $"{placeholder} has no value, because it is not in `pool.values`.",
@@ -65,6 +60,52 @@ internal static class MissingValues
                 $"These variables refer to each other in a circle: {string.Join(" -> ", cycle)}.",
                 "Give one of these variables a value without a placeholder."
             );
+
+    /// <summary>For a variable that a template reads, if the expansion has exceeded a limit.</summary>
+    public static (string Message, string Help) ExplainLimit() =>
+        ("The variables expand to too much text.", "Use shorter variables, or fewer that contain other variables.");
+
+    /// <param name="question">Asks whether a similar name is meant. Null if there is none.</param>
+    private static (string Message, string Help) ExplainVariable(
+        string name,
+        HostFacts? facts,
+        MapValue vars,
+        string? question
+    )
+    {
+        var keys = name.Split('.')[1..];
+        var variable = keys[0].Truncate();
+        var message = $"`${{{name.Truncate()}}}` has no value";
+        var found = Enumerable.Range(0, keys.Length).Last(count => vars.At(keys.AsSpan(0, count)) is not null);
+        if (found > 0 && vars.At(keys.AsSpan(0, found)) is { HoldsNull: false } or MapValue)
+        {
+            var (owner, key) = (string.Join('.', keys[..found]).Truncate(), keys[found]);
+            var others = (vars.At(keys.AsSpan(0, found)) as MapValue)?.Entries.Select(entry => entry.Key) ?? [];
+            return (
+                $"{message}, because the variable `{owner}` has no key `{key.Truncate()}`.",
+                Suggestion.Ask(key, others)
+                    ?? $"Add the key where `{owner}` is defined, or give it a default in `vars`."
+            );
+        }
+
+        if (facts?.ListedVariables?.Any(listed => listed.Split('.')[0] == keys[0]) is true)
+            return (
+                $"{message}, because the list of hosts has no `{variable}` for some of them.",
+                $"Add a default, such as `vars: {{ {variable}: VALUE }}` at the top of the inventory. Or set it for "
+                    + "these hosts in Ansible or Terraform, and export them again."
+            );
+        var help = facts switch
+        {
+            null => "Add it to `vars` of the inventory or the datacenter. This setting belongs to no host.",
+            { ListedVariables: null } => "Add it to `vars` of this host, its group or its datacenter.",
+            _ => "Add it to `vars` of this host, its group or its datacenter. To take it from the list of hosts, add "
+                + "it to `hosts_from.vars`.",
+        };
+        // A host from a list can have a variable of this name that only isn't listed.
+        if (question is not null)
+            help = facts?.ListedVariables is null ? question : $"{question} {help}";
+        return ($"{message}, because it is not in `vars`.", help);
+    }
 
     private static (string Message, string Help) ExplainWithoutHost(string placeholder) =>
         (
@@ -92,7 +133,8 @@ internal static class MissingValues
         return (
             $"the item {ServiceScope.DescribeItem(item)} lacks that key",
             ItemKeys.Suggest(name, item)
-                ?? "Add the key to that item. Only a placeholder that is the whole value can be left out."
+                ?? "Add the key to that item. An item can leave out a whole setting, but not the service's `name`, or "
+                    + "a part of a text or a command."
         );
     }
 }

@@ -1,6 +1,7 @@
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
+using Scope = ConsulGen.Core.Topologies.ExpansionScope;
 
 namespace ConsulGen.Core.Topologies;
 
@@ -21,28 +22,30 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
     /// </summary>
     private const int MaxLength = 64 * 1024;
 
-    /// <summary>
-    /// Placeholders below <c>claim_assertions</c> that Consul expands itself for each client
-    /// (agent/consul/auto_config_endpoint.go).
-    /// </summary>
-    private static readonly ImmutableArray<string> NamesInAssertions = ["node", "partition", "segment"];
+    /// <summary>Why the last placeholder has no value. Only for <see cref="IsForTemplates"/>.</summary>
+    private UnresolvedValue? _problem;
 
-    /// <summary>In <c>backup.after</c>, the backup script inserts the path of the snapshot.</summary>
-    private static readonly ImmutableArray<string> NamesInBackup = [Backup.FilePlaceholder];
+    private MapValue? _expandedVars;
 
-    /// <summary>Placeholders that a variable can contain, although they have a value only where it is used.</summary>
-    private static readonly ImmutableArray<string> LocalNames =
-        [.. NamesInAssertions, .. NamesInBackup, "item", "port"];
+    /// <summary>Whether a problem isn't reported, but stays on its value until a template reads that.</summary>
+    private bool IsForTemplates { get; init; }
 
     /// <summary>Without it, variables that use each other several times would take exponential time.</summary>
-    private Dictionary<(Value, ImmutableArray<string>, ServiceScope?), Value?> ExpandedVariables => field ??= [];
+    private Dictionary<(Value, ImmutableArray<string>, ServiceScope?, bool), Value?> ExpandedVariables => field ??= [];
 
     /// <summary>The values that stay as they are, because one of their placeholders has a finding.</summary>
     private HashSet<Value> Failed => field ??= [];
 
     public Expansion Expansion => expansion;
 
-    public MapValue Vars() => Merge.Prune((MapValue)Expand(vars, new Scope(null) { KeptNames = LocalNames })!);
+    /// <summary>All variables. Each that can't be expanded has an <see cref="UnresolvedValue"/>.</summary>
+    public MapValue Vars()
+    {
+        if (!vars.HasPlaceholders)
+            return Merge.Prune(vars);
+        var quiet = new Placeholders(facts, vars, others, expansion.ForTemplates) { IsForTemplates = true };
+        return _expandedVars ??= Merge.Prune((MapValue)quiet.Expand(vars, Scope.Variables)!);
+    }
 
     /// <summary>All placeholders except those for other hosts. Facts that the host doesn't have are null.</summary>
     public MapValue All() => MapValue.Derived(HostFacts.Names.Select(n => (n, Fact(n))).Append(("vars", Vars())));
@@ -71,6 +74,9 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
     /// <summary>Expands a host's own <c>address</c>, which can't depend on other hosts.</summary>
     public ScalarValue ExpandAddress(ScalarValue address) =>
         address.HasPlaceholders ? AsScalar(Expand(address, ScopeAt(["address"]) with { IsAddress = true })) : address;
+
+    /// <summary>Expands the <c>loop</c> of a service, except for <c>${port}</c> in its items.</summary>
+    public Value? ExpandLoop(Value loop, string key) => Expand(loop, ScopeAt(["services", key, "loop"]).InLoop());
 
     /// <summary>Expands the definition of one instance. It lacks the settings whose key the item lacks.</summary>
     public MapValue ExpandService(MapValue definition, string key, ServiceScope service) =>
@@ -154,7 +160,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
         var items = ImmutableArray.CreateBuilder<Value>(list.Items.Length);
         foreach (var item in list.Items)
         {
-            var expanded = Expand(item, scope with { Place = scope.Place?.Items });
+            var expanded = Expand(item, scope.InList());
             if (item is ScalarValue && expanded is ListValue several)
                 items.AddRange(several.Items);
             else if (expanded is not (null or ScalarValue { Kind: ScalarKind.Null }))
@@ -167,7 +173,8 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
 
     private Value? ExpandAndMerge(PendingMerge merge, in Scope scope)
     {
-        var below = Expand(merge.Below, scope);
+        // If an item lacks the key, the inherited value counts.
+        var below = Expand(merge.Below, scope with { CanLeaveOut = true });
         // A value that is replaced isn't expanded, so its placeholders need no value.
         if (!scope.OnlyVariables && below is not (null or MapValue or ListValue { Adds: true }))
             return Merge.Values(scope.Key, merge.Above, below);
@@ -180,6 +187,9 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
     {
         if (above is null || below is null)
             return above ?? below;
+        // Without the inherited part, a template would see only half of the value.
+        if (above is ScalarValue { Unresolved: not null })
+            return above;
         return scope.OnlyVariables ? Merge.Unexpanded(scope.Key, above, below) : Merge.Values(scope.Key, above, below);
     }
 
@@ -188,33 +198,39 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
     {
         var name = placeholder.Text["${".Length..^1];
         if (scope.Keeps(name))
-            return placeholder;
+            return Keep(placeholder, name, placeholder.Span);
         if (IsLeftOut(name, placeholder.Span, scope))
             return null;
         if (LookUp(name, placeholder.Span, scope) is not { } found || !expansion.Limit.TryAdd(placeholder.Span, found))
             return Fail(placeholder, scope);
+        if (!scope.IsInVariable && ExpandedText.FindLiquid(found, scope.Place) is { } liquid)
+        {
+            ReportLiquid(name, placeholder.Span with { Via = SourceOf(liquid) });
+            return Fail(placeholder, scope);
+        }
+
         return Check(found, placeholder.Origin with { Span = placeholder.Span with { Via = SourceOf(found) } }, scope);
     }
 
     /// <summary>Checks the value for a placeholder's place, and gives it the placeholder's origin.</summary>
     private Value? Check(Value value, Origin origin, in Scope scope)
     {
-        // A variable is checked where it is used. A null in a list is dropped.
-        var isDropped = value is ScalarValue { Kind: ScalarKind.Null } && scope.Place?.Path[^1] is null;
-        if (scope.Place is not { } place || isDropped || HasFailed(value))
+        if (scope.IsInVariable || HasFailed(value))
+            return value;
+        // The list drops it.
+        if (scope.Place.IsListItem && value is ScalarValue { Kind: ScalarKind.Null })
             return value;
         if (value is not PendingMerge merge)
-            return expansion.Values.Read(value, origin, place, isExpanded: !scope.OnlyVariables);
+            return expansion.Values.Read(value, origin, scope.Place, isExpanded: !scope.OnlyVariables);
         var below = merge.Below is ListValue { Adds: true } ? merge.Below : Check(merge.Below, origin, scope);
         return Combine(Check(merge.Above, origin, scope), below, scope);
     }
 
     private Value? ExpandInText(ScalarValue scalar, in Scope scope)
     {
-        var result = new StringBuilder();
+        var result = new ExpandedText(scalar, isTemplate: scope.Place is { HoldsLiquid: true } && !scalar.IsUnsafe);
         var rest = scalar.Text.AsSpan();
         var isComplete = true;
-        ValueSource? source = null;
         while (rest.IndexOf("${", StringComparison.Ordinal) is >= 0 and var open)
         {
             var isEscaped = open > 0 && rest[open - 1] == '$';
@@ -222,7 +238,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
             rest = rest[(open + "${".Length)..];
             if (isEscaped)
             {
-                result.Append('{');
+                result.Append(scope.IsInLoop ? "${" : "{");
                 continue;
             }
 
@@ -237,15 +253,17 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
                 return Fail(scalar, scope);
             }
 
-            var part = LookUpText(rest[..close].ToString(), scalar.Span, scope);
+            var name = rest[..close].ToString();
             rest = rest[(close + 1)..];
+            var part = LookUpText(name, scalar.Span, scope);
+            if (part is not null && !result.TryInsert(name, part, rest))
+            {
+                ReportLiquid(name, scalar.Span with { Via = SourceOf(part) });
+                part = null;
+            }
+
             isComplete &= part is not null;
-            if (part is null or { Kind: ScalarKind.Null })
-                continue;
-            // If there are several variables, a host's own one most likely causes a finding.
-            if (SourceOf(part) is { } own && (source is null || (source.Host is null && own.Host is not null)))
-                source = own;
-            if (result.Append(part.Spelling).Length <= MaxLength)
+            if (part is null || result.Length <= MaxLength)
                 continue;
             ReportInvalid(
                 scalar.Span,
@@ -255,20 +273,27 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
             return Fail(scalar, scope);
         }
 
-        if (!isComplete || !expansion.Limit.TryAdd(scalar.Span, result.Append(rest).Length))
+        result.Append(rest);
+        if (!isComplete || !expansion.Limit.TryAdd(scalar.Span, result.Length))
             return Fail(scalar, scope);
-        var origin = scalar.Origin with { Span = scalar.Span with { Via = source ?? scalar.Span.Via } };
-        return Check(new ScalarValue(ScalarKind.String, result.ToString()) { Origin = origin }, origin, scope);
+        var text = result.ToValue();
+        return Check(text, text.Origin, scope);
     }
 
     /// <returns>Null after a finding.</returns>
     private ScalarValue? LookUpText(string name, SourceSpan span, in Scope scope)
     {
         if (scope.Keeps(name))
-            return ScalarValue.From($"${{{name}}}");
-        var value = LookUp(name, span, scope);
-        if (value is null || HasFailed(value))
+            return Keep(ScalarValue.From($"${{{name}}}"), name, span);
+        var value = LookUp(name, span, scope with { CanLeaveOut = false });
+        if (value is null)
             return null;
+        if (HasFailed(value))
+        {
+            _problem = value.Leaves().OfType<ScalarValue>().FirstOrDefault(Failed.Contains)?.Unresolved;
+            return null;
+        }
+
         if (value is ScalarValue scalar)
             return scalar;
         ReportInvalid(
@@ -280,10 +305,14 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
         return null;
     }
 
+    /// <summary>A placeholder that has a value only elsewhere. A template must not print it.</summary>
+    private ScalarValue Keep(ScalarValue placeholder, string name, SourceSpan span) =>
+        IsForTemplates ? placeholder.AsUnresolved(DescribeMissing(name, span, service: null)) : placeholder;
+
     /// <summary>Whether a placeholder stands for a key that the current item lacks. It records that use.</summary>
     private static bool IsLeftOut(string name, SourceSpan span, in Scope scope)
     {
-        if (scope.Service is not { Item: not null } service)
+        if (!scope.CanLeaveOut || scope.Service is not { Item: not null } service)
             return false;
         if (name == "port" && service.Port is ScalarValue { Text: var port } own && PlaceholderSyntax.IsItem(port))
             return IsLeftOut(port["${".Length..^1], own.Span, scope);
@@ -300,22 +329,29 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
             return LookUpOtherHosts(name, span, scope);
         if (name.StartsWith("vars.", StringComparison.Ordinal))
             return LookUpVariable(name, span, scope);
-        Value? found;
-        if (ServiceScope.IsItemName(name))
+        var found = name switch
         {
-            found = scope.Service?.FindInItem(name);
-            scope.Service?.Uses.Add(new ItemUse(name, span, IsLeftOut: false));
-        }
-        else if (name == "port")
-        {
-            var port = scope.Service?.Port;
-            found = port is null ? null : ExpandVariable(name, port, span, scope);
-            found = found is ScalarValue { Kind: ScalarKind.Null } ? null : found;
-        }
-        else
-            found = LookUpFact(name, span, scope);
-
+            "port" => LookUpPort(span, scope),
+            _ when ServiceScope.IsItemName(name) => LookUpInItem(name, span, scope),
+            _ => LookUpFact(name, span, scope),
+        };
         return found ?? ReportMissing(name, span, scope);
+    }
+
+    private Value? LookUpPort(SourceSpan span, in Scope scope)
+    {
+        var port = scope.Service?.Port;
+        var found = port is null ? null : ExpandVariable("port", port, span, scope with { CanLeaveOut = true });
+        return found is ScalarValue { Kind: ScalarKind.Null } ? null : found;
+    }
+
+    private Value? LookUpInItem(string name, SourceSpan span, in Scope scope)
+    {
+        scope.Service?.Uses.Add(new ItemUse(name, span, IsLeftOut: false));
+        var found = scope.Service?.FindInItem(name);
+        if (found is null || (found is ScalarValue { Kind: ScalarKind.Null } && !scope.CanLeaveOut))
+            return null;
+        return ExpandVariable(name, found, span, scope) ?? new ScalarValue(ScalarKind.Null, "null");
     }
 
     private Value? LookUpFact(string name, SourceSpan span, in Scope scope)
@@ -334,7 +370,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
                 "Write this host's address without a placeholder."
             );
         if (value is null)
-            expansion.Findings.Add(MissingValues.Rule, span, $"`${{{name.Truncate()}}}` {message}", help);
+            Report(MissingValues.Rule, new(facts?.Name, span, () => ($"`${{{name.Truncate()}}}` {message}", help)));
         return value;
     }
 
@@ -364,7 +400,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
     {
         if (!value.HasPlaceholders)
             return value;
-        var outer = scope.Variables;
+        var outer = scope.OuterNames;
         if (outer.IndexOf(name) is >= 0 and var start)
         {
             var (message, help) = MissingValues.ExplainCycle([.. outer[start..].Add(name).Select(n => n.Truncate())]);
@@ -382,14 +418,21 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
             return Fail(value, scope);
         }
 
-        var key = (value, scope.KeptNames, scope.Service);
+        var key = (value, scope.KeptNames, scope.Service, scope.CanLeaveOut);
         if (ExpandedVariables.TryGetValue(key, out var known))
             return known;
-        return ExpandedVariables[key] = Expand(value, scope with { Place = null, Variables = outer.Add(name) });
+        return ExpandedVariables[key] = Expand(value, scope.InVariable(name));
     }
 
     private Value Fail(Value value, in Scope scope)
     {
+        if (IsForTemplates)
+        {
+            var problem = _problem ?? new(facts?.Name, value.Span, MissingValues.ExplainLimit);
+            value = value.Leaves().OfType<ScalarValue>().First(leaf => leaf.HasPlaceholders).AsUnresolved(problem);
+            _problem = null;
+        }
+
         // While only variables are inserted, the others are still to come.
         if (!scope.OnlyVariables)
             Failed.UnionWith(value.Leaves().Where(leaf => leaf.HasPlaceholders));
@@ -406,54 +449,41 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, HostReferenc
 
     private Value? ReportMissing(string name, SourceSpan span, in Scope scope)
     {
-        if (scope.OnlyVariables || expansion.Findings.IsFull)
+        if (scope.OnlyVariables || (!IsForTemplates && expansion.Findings.IsFull))
             return null;
-        var (message, help) = MissingValues.Explain(name, facts, vars, scope.Service);
         string? host = null;
         if (ServiceScope.IsItemName(name) || name == "port")
             host = scope.Service?.Item is { } item ? SourceOf(item)?.Host : null;
         else if (name == "zone" || name.StartsWith("vars.", StringComparison.Ordinal))
             host = facts?.Name;
-        expansion.Findings.Add(MissingValues.Rule, span with { Via = new(SourceSpan.None, host) }, message, help);
+        span = span with { Via = new(SourceSpan.None, host) };
+        Report(MissingValues.Rule, DescribeMissing(name, span, scope.Service));
         return null;
     }
 
+    private UnresolvedValue DescribeMissing(string name, SourceSpan span, ServiceScope? service) =>
+        new(facts?.Name, span, () => MissingValues.Explain(name, facts, vars, service));
+
+    private void ReportLiquid(string name, SourceSpan span) =>
+        ReportInvalid(
+            span,
+            $"The value of `${{{name.Truncate()}}}` would run as Liquid here, but a variable is only data.",
+            $"Let the template read it: `{{{{ {name.Truncate()} | raw }}}}`, or `{name.Truncate()}` inside a tag. Or "
+                + "mark a text with braces as `!unsafe`. If it is meant as Liquid, write it here, not in a variable."
+        );
+
     private void ReportInvalid(SourceSpan span, string message, string help) =>
-        expansion.Findings.Add("invalid-placeholder", span, message, help);
+        Report("invalid-placeholder", new(facts?.Name, span, () => (message, help)));
 
-    /// <summary>Where a value stands, which decides what its placeholders mean.</summary>
-    /// <param name="Place">Null inside a variable.</param>
-    private readonly record struct Scope(ValuePlace? Place)
+    private void Report(string rule, UnresolvedValue problem)
     {
-        /// <summary>The nearest key above the value.</summary>
-        public string Key { get; private init; } = "";
+        if (IsForTemplates)
+        {
+            _problem = problem;
+            return;
+        }
 
-        /// <summary>Null outside of a service.</summary>
-        public ServiceScope? Service { get; init; }
-
-        /// <summary>Placeholders that stay as they are, because another program expands them.</summary>
-        public ImmutableArray<string> KeptNames { get; init; } = [];
-
-        /// <summary>The variables that are being expanded, from outside to inside.</summary>
-        public ImmutableArray<string> Variables { get; init; } = [];
-
-        public bool IsAddress { get; init; }
-
-        public bool OnlyVariables { get; init; }
-
-        public bool Keeps(string name) => !KeptNames.IsEmpty && KeptNames.Contains(name.Split('.')[0]);
-
-        public Scope Below(string key) =>
-            this with
-            {
-                Place = Place?[key],
-                Key = key,
-                KeptNames = key switch
-                {
-                    "claim_assertions" => NamesInAssertions,
-                    "after" when Key == "backup" => NamesInBackup,
-                    _ => KeptNames,
-                },
-            };
+        var (message, help) = problem.Explain();
+        expansion.Findings.Add(rule, problem.Span, message, help);
     }
 }
