@@ -84,9 +84,9 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
     private string DirectoryPath => ExampleBundles.PathOf($"{Bundle}/hosts/{Datacenter}/{Name}");
 
     private IEnumerable<string> Roots =>
-        new[] { "rootfs", HostFile.TemplateDirectory }
-            .Select(name => Path.Join(DirectoryPath, name))
-            .Where(Directory.Exists);
+        new[] { Path.Join(DirectoryPath, "rootfs"), Path.Join(DirectoryPath, HostFile.TemplateDirectory) }.Where(
+            Directory.Exists
+        );
 
     public static BundleHost Of(string key) => All.Single(h => h.Key == key);
 
