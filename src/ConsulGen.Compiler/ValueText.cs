@@ -48,7 +48,7 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
     /// </summary>
     public string FormatFileLine(string line)
     {
-        var end = SecretSearch.Find(line).FirstOrDefault()?.Index ?? line.Length;
+        var end = SecretSearch.Find(line, Doubt.IsSecret).FirstOrDefault()?.Index ?? line.Length;
 
         // Most formats double a backslash, so also look for the words with that escape undone.
         var wordsOfLine = ListWords(line).Union(ListWords(line.Replace(@"\\", @"\", StringComparison.Ordinal)));

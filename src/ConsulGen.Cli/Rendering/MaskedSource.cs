@@ -46,7 +46,7 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
     {
         if (span.Source?.Line(span.Line) is not { } line)
             return null;
-        if (_hasUnknownSecrets && (MayHoldSecret().IsMatch(line) || SecretSearch.Contains(line)))
+        if (_hasUnknownSecrets && (MayHoldSecret().IsMatch(line) || SecretSearch.MayContain(line)))
             return null;
         if (IsBelowSecret(span))
             return new string('*', line.Length);

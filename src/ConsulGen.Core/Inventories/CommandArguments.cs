@@ -30,7 +30,7 @@ public static class CommandArguments
     {
         const int MaxLength = 200;
         var whole = $"{line} {Shell.Line(rest.Select(word => word.Replace('\0', ' ')))}".Trim();
-        if (SecretSearch.Contains(whole) || whole.Length > MaxLength)
+        if (SecretSearch.MayContain(whole) || whole.Length > MaxLength)
             return $"Write `{key}` as a list, with the program and each argument as an item of its own.";
         // A placeholder of ours is no variable of the shell.
         var text = line.Replace("${", "", StringComparison.Ordinal).Trim();

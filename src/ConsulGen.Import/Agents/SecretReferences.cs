@@ -114,14 +114,14 @@ internal sealed class SecretReferences(FindingBag findings)
         switch (value)
         {
             case ScalarValue { Kind: ScalarKind.String, Text.Length: > 0 } scalar
-                when isSecret || SecretSearch.Contains(scalar.Text):
+                when isSecret || SecretSearch.MayContain(scalar.Text):
                 return change(name, scalar);
             case MapValue map when isSecret && inner is null:
                 return map.Select(e => Replace(e.Value, true, name, null, change));
             case MapValue map:
                 return Walk(map, inner, change);
             case ListValue list:
-                var arguments = SecretNames.FindArguments(list.Items.Select(i => (i as ScalarValue)?.Text));
+                var arguments = SecretArguments.Find(list.Items.Select(i => (i as ScalarValue)?.Text), Doubt.IsSecret);
                 return list.With([
                     .. list.Items.Select((item, i) => Replace(item, isSecret || arguments[i], name, inner, change)),
                 ]);

@@ -4,7 +4,8 @@ namespace ConsulGen.Import;
 
 /// <summary>
 /// Guesses whether a text from a running cluster has a secret. A wrong yes only leaves an object unmanaged, and a wrong
-/// no puts a secret into Git. So it says yes more often than <see cref="SecretSearch"/>, which blocks builds.
+/// no puts a secret into Git. So it has the names and forms of <see cref="SecretSearch"/>, which blocks builds, but
+/// either one is enough here.
 /// </summary>
 /// <param name="known">Secrets that have no telling form, such as the token in use.</param>
 public sealed partial class SecretGuess(IEnumerable<string> known)
@@ -18,6 +19,7 @@ public sealed partial class SecretGuess(IEnumerable<string> known)
     public bool IsInKey(string name, string value) =>
         name.Split('/').Any(part => SecretNames.IsName(part) || SecretDirectory().IsMatch(part))
         || IsSecretName(name)
+        || SecretSettings.IsSecret(name, value.Trim())
         || IsIn(value)
         || SingleValue().IsMatch(value);
 
@@ -26,23 +28,16 @@ public sealed partial class SecretGuess(IEnumerable<string> known)
 
     public bool IsIn(string text) =>
         _known.Any(secret => text.Contains(secret, StringComparison.Ordinal))
-        || SecretSearch.Contains(text)
-        || KnownForm().IsMatch(text)
+        || SecretSearch.MayContain(text)
+        || SecretValues.IsUuid(text.Trim())
+        || DoubtfulForm().IsMatch(text)
         || Field().Matches(text).Any(field => IsSecretName(field.Groups["name"].Value))
         || LongWord().Matches(PublicPem().Replace(text, "")).Any(word => SecretValues.LooksRandom(word.Value));
 
-    private static bool IsSecretName(string name) =>
-        SecretNames.IsName(name) || SecretEnding().IsMatch(JsonNamingPolicy.SnakeCaseLower.ConvertName(name));
+    private static bool IsSecretName(string name) => SecretNames.IsName(name) || SecretNames.EndsLikeSecret(name);
 
     [GeneratedRegex("secret|credential|passw|^creds$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex SecretDirectory();
-
-    /// <summary>The last word of a name in lower case, as in <c>db/pw</c> or <c>stripe_key</c>.</summary>
-    [GeneratedRegex(
-        @"(passw(or)?d|secret|token|apikey|(^|[\W_])(pw|pwd|pass|psk|pin|auth|bearer|creds?|credentials?|salt|pepper"
-            + @"|dsn|webhook|hmac|totp)|(?<!public|pub|cache|partition|routing|sort|primary|tag)[\W_]key)\d*\z"
-    )]
-    private static partial Regex SecretEnding();
 
     /// <summary>The name of a field with a text, in JSON, YAML, HCL, XML, an INI file or a connection string.</summary>
     [GeneratedRegex(
@@ -51,20 +46,19 @@ public sealed partial class SecretGuess(IEnumerable<string> known)
     private static partial Regex Field();
 
     /// <summary>
-    /// A private key, a password in an address, an HTTP credential, a password's hash, a JWT, the tokens of well-known
-    /// services, or a whole text that is a token of Consul or a gossip key.
+    /// Forms that are too uncertain to block a build: a part of a private key or a webhook, any user in an address, an
+    /// HTTP credential, a password's hash, a JWT, a token with a short prefix, or a whole text in Base64.
     /// </summary>
     [GeneratedRegex(
         @"PRIVATE KEY( BLOCK)?-----|\bLS0tLS1CRUdJTi|AGE-SECRET-KEY-"
             + @"|://[^/\s:@]{0,99}:(?!\$\{)[^\s@]{1,200}@|://\w{16,200}@|\w:[^\s@:]{1,200}@(tcp|unix)\("
             + @"|[?&](key|sig|signature|code)=[^\s&$]|\b(Bearer|Basic) [\w+/.=-]{12}"
             + @"|\$(2[aby]|apr1|argon2id?|[156y])\$[^\s$]{1,99}\$|\beyJ[\w-]{8,999}\.eyJ"
-            + @"|\b(hv[sbr]\.|gh[pousr]_|github_pat_|glpat-|xox[a-z]-|[sr]k_(live|test)_|sk-|whsec_|SG\.|npm_|pypi-"
-            + @"|dop_v1_|AIza)[\w-]{16}|\bs\.[A-Za-z0-9]{24}\b|\bA[KS]IA[A-Z0-9]{16}"
-            + @"|hooks\.slack\.com/|/api/webhooks/|\.webhook\.office\.com/"
-            + @"|\A\s*([0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}|[A-Za-z0-9+/]{22,}={1,2})\s*\z"
+            + @"|\b(xox[a-z]-|[sr]k_test_|sk-|SG\.|npm_|pypi-|AIza)[\w-]{16}|\bs\.[A-Za-z0-9]{24}\b"
+            + @"|\bA[KS]IA[A-Z0-9]{16}|hooks\.slack\.com/|/api/webhooks/|\.webhook\.office\.com/"
+            + @"|\A\s*[A-Za-z0-9+/]{22,}={1,2}\s*\z"
     )]
-    private static partial Regex KnownForm();
+    private static partial Regex DoubtfulForm();
 
     /// <summary>A value that is only hex digits, as many API keys are, or a user with a password.</summary>
     [GeneratedRegex(@"\A\s*([0-9a-fA-F]{32,}|[\w.-]+:(?!//)[^\s@:]+@[\w.-]+(:\d+)?(/\S*)?)\s*\z")]

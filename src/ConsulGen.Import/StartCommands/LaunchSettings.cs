@@ -55,7 +55,7 @@ internal static partial class LaunchSettings
                 continue;
             }
 
-            if (values.RemoveAll(SecretSearch.Contains) > 0)
+            if (values.RemoveAll(SecretSearch.MayContain) > 0)
                 findings.Add(
                     ImportRules.Todo,
                     span,

@@ -132,7 +132,7 @@ internal static class ProgramReader
         var variables = new Dictionary<string, Value>();
         foreach (var (name, value) in SupervisorWords.SplitEnvironment(option))
         {
-            if (SecretSearch.Contains($"{name}={value}"))
+            if (SecretSearch.MayContain($"{name}={value}"))
                 AddTodo(
                     "The environment of this program contains a secret, which the new program lacks.",
                     "Put it into a file on the host."

@@ -140,7 +140,7 @@ public sealed class ImportVerification
             ListValue list => new ListValue([.. list.Items.Select(i => Masked(i, key) ?? i)]),
             ScalarValue scalar
                 when SecretNames.IsOption(key[(key.LastIndexOf('.') + 1)..])
-                    || SecretSearch.Contains(scalar.Text)
+                    || SecretSearch.MayContain(scalar.Text)
                     || _secrets.Any(s => scalar.Text.Contains(s, StringComparison.Ordinal)) => ScalarValue.From(
                 "(secret)"
             ),

@@ -44,7 +44,7 @@ public sealed class BundleSecretTests
     [Theory]
     [InlineData($"vars: {{ db_password: {Password} }}")]
     [InlineData("apps: { shop: { user: shop, files: { a.conf: { text: 'Authorization: Bearer {{ token }}' } } } }")]
-    [InlineData("# consulgen:ignore secret-in-bundle an example\nfiles: { a: { text: 'token = abcd', dest: /etc/a } }")]
+    [InlineData("# consulgen:ignore secret-in-bundle an example\nfiles: { a: { text: 'token = a1b2', dest: /etc/a } }")]
     [InlineData("services: { web: { port: 80, tags: [lb.sticky.cookie=true], meta: { requires_token: 'true' } } }")]
     [InlineData("backup: { after: [gpg, --encrypt, --recipient, backup, '${file}'] }")]
     [InlineData("backup: { after: [openssl, enc, -pass, 'file:/root/backup.key', -in, '${file}'] }")]

@@ -25,6 +25,19 @@ public sealed class SecretSearchTests
     [InlineData($"db:5432:shop:shop:{Password}")]
     [InlineData("password: changeme")]
     [InlineData("-----BEGIN PGP PRIVATE KEY BLOCK-----")]
+    [InlineData("DB_PASSWORD=6Fi,yYK:o2fVSehfRdOD")]
+    [InlineData("password: W)z?6TZUF>64K8)f")]
+    [InlineData("password: #7TZuq{Fx4K8a")]
+    [InlineData("DB_PASSWORD=Xy7(kq2Lm9z")]
+    [InlineData("password=correct.horse.battery")]
+    [InlineData($"DB_PASSWORD_PROD={Password}")]
+    [InlineData("SECRET_KEY_BASE=9f86d081884c7d659a2feaa0c55ad015")]
+    [InlineData($"token_for_backups: {Token}")]
+    [InlineData($"secret_id_prod = \"{Token}\"")]
+    [InlineData($"backup --key {Token}")]
+    [InlineData("token: s3cr3t!")]
+    [InlineData("RABBITMQ_ERLANG_COOKIE=SWQOKXDSQZLRPCLNMEQG")]
+    [InlineData($"Server=db;Password={Password};Timeout=5")]
     public void a_secret_is_found_once(string text) => Assert.Single(SecretSearch.Find(text));
 
     [Theory]
@@ -47,7 +60,50 @@ public sealed class SecretSearchTests
     [InlineData("proxy_pass backend1;")]
     [InlineData($"PublicKey = {Key}")]
     [InlineData($"# password = {Password}")]
+    [InlineData("  server app101 10.0.0.1:80 check cookie app101")]
+    [InlineData("use_auto_auth_token = \"force\"")]
+    [InlineData("  token: 10000")]
+    [InlineData("ETCD_INITIAL_CLUSTER_TOKEN=\"k8s-etcd-cluster-1\"")]
+    [InlineData("secret: secret/data/shop")]
+    [InlineData("token = \"Ask the platform team for one.\"")]
+    [InlineData("read -rs -p \"Password: \" PASSWORD")]
+    [InlineData("echo \"Wrong password: aborting\" >&2")]
+    [InlineData("echo \"usage: $0 --token TOKEN [--password PASSWORD]\"")]
+    [InlineData($"kms_key_id = \"{Token}\"")]
+    [InlineData($"token_accessor: {Token}")]
+    [InlineData("key: 36A1D7869245C8950F966E92D8576A8BA88D21E9")]
+    [InlineData("key_exchange = ECDHE-RSA-AES256-GCM-SHA384")]
+    [InlineData("auth_backend = postgresql.service")]
+    [InlineData("password=${K8S_DB1}:${PW2}")]
+    [InlineData("password = io.BytesIO()")]
     public void an_ordinary_line_has_no_secret(string text) => Assert.Empty(SecretSearch.Find(text));
+
+    [Theory]
+    [InlineData("DB_PASSWORD=VALUE")]
+    [InlineData("password: VALUE")]
+    [InlineData("password = \"VALUE\"")]
+    [InlineData("api_token: 'VALUE'")]
+    [InlineData("export DB_PASSWORD_PROD=VALUE")]
+    [InlineData("requirepass VALUE")]
+    [InlineData("backup --password VALUE --all")]
+    public void nearly_all_generated_passwords_are_found(string line)
+    {
+        const string Alphanumeric = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+        var random = new Random(1);
+        // The punctuation of Ansible's `password` lookup and of Terraform's `random_password`.
+        foreach (var alphabet in (string[])[Alphanumeric + ".,:-_", Alphanumeric + "!@#$%&*()-_=+[]{}<>:?"])
+        {
+            var passwords = Enumerable.Range(0, 1000).Select(i => random.GetString(alphabet, 12 + (i % 21)));
+            Assert.InRange(passwords.Count(p => SecretSearch.Contains(line.Replace("VALUE", p))), 980, 1000);
+        }
+    }
+
+    [Fact]
+    public void a_plain_token_stops_no_build_but_is_not_imported()
+    {
+        const string Line = "CONSUL_HTTP_TOKEN=supersecret";
+        Assert.Equal((false, true), (SecretSearch.Contains(Line), new SecretGuess([]).IsIn(Line)));
+    }
 
     [Fact]
     public void each_secret_of_a_line_is_found() =>

@@ -57,6 +57,7 @@ public sealed class SecretFinder
     private readonly HashSet<string> _texts = [];
     private readonly HashSet<string> _defined = [];
     private readonly Dictionary<string, bool> _isSecretByKey = [];
+    private readonly Dictionary<string, bool> _suggestsSecretByKey = [];
     private SearchValues<string>? _search;
 
     public IReadOnlySet<SourceSpan> Spans => _spans;
@@ -156,7 +157,7 @@ public sealed class SecretFinder
     private void Walk(YamlNode node, string parent, bool isDocument = false)
     {
         isDocument |= parent is "kv" or "text";
-        if (node is YamlScalar scalar && !isDocument && SecretSearch.Contains(scalar.Text))
+        if (node is YamlScalar scalar && !isDocument && SecretSearch.MayContain(scalar.Text))
             AddAll(scalar);
         else if (node is YamlSequence sequence)
             WalkItems(sequence);
@@ -177,7 +178,7 @@ public sealed class SecretFinder
             return;
         // A finding shows only the first line of a value, so only secrets in that line need a position.
         var line = span.Source!.Line(span.Line);
-        foreach (var secret in SecretSearch.Find(document.Text))
+        foreach (var secret in SecretSearch.Find(document.Text, Doubt.IsSecret))
         {
             // A match without a name can be only the first line of a private key.
             if (secret is { Name.Length: > 0, Text.Length: >= MinSecretLength })
@@ -190,7 +191,7 @@ public sealed class SecretFinder
 
     private void WalkItems(YamlSequence sequence)
     {
-        var isSecret = SecretNames.FindArguments(sequence.Items.Select(i => (i as YamlScalar)?.Text));
+        var isSecret = SecretArguments.Find(sequence.Items.Select(i => (i as YamlScalar)?.Text), Doubt.IsSecret);
         foreach (var (index, item) in sequence.Items.Index())
             if (isSecret[index])
                 AddAll(item);
@@ -221,7 +222,11 @@ public sealed class SecretFinder
             return true;
         if (IsScrapeCredential(parent, entry))
             return true;
-        return entry.Value is YamlScalar scalar && IsSecret(parent, entry.Key.Text, scalar.Text);
+        var key = entry.Key.Text;
+        if (entry.Value is not YamlScalar { Text: var text })
+            return false;
+        return IsSecret(parent, key, text)
+            || (_suggestsSecretByKey.GetOrAdd(key, SecretNames.SuggestsSecret) && SecretSettings.IsSecret(key, text));
     }
 
     /// <summary>Prometheus's keys for inline credentials, whose names alone don't tell.</summary>

@@ -15,8 +15,7 @@ internal sealed class PlaintextSecret : DeclaredKeyRule
                 $"The secret {secret.Name} is in plain text, so it would also be in the generated files and in Git.",
                 "Use `env: VARIABLE`, which `consulgen secrets` reads, or `file: PATH` for a file on the host."
             );
-        var withValue = topology.KvPairs.Where(pair => SecretValues.CanBeSecret(pair.Value));
-        foreach (var pair in withValue.Where(pair => SecretNames.IsName(pair.Key.Split('/')[^1])))
+        foreach (var pair in topology.KvPairs.Where(p => SecretSettings.IsSecret(p.Key.Split('/')[^1], p.Value)))
             report(
                 pair.Span,
                 "The name of this key suggests a secret, but its value would be in the generated files and in Git.",
@@ -81,7 +80,7 @@ internal sealed class PlaintextSecret : DeclaredKeyRule
 
     private static bool HasSecretName(Entry entry) =>
         entry.Value is ScalarValue scalar
-            ? SecretSearch.IsSecretSetting(entry.Key, scalar.Text)
+            ? SecretSettings.IsSecret(entry.Key, scalar.Text)
             : SecretNames.IsName(entry.Key);
 
     /// <summary>Looks for secrets in a value whose keys Consul's table doesn't define.</summary>
@@ -95,7 +94,7 @@ internal sealed class PlaintextSecret : DeclaredKeyRule
                 ReportFreeForm(scalar, where, report);
                 break;
             case ListValue list:
-                var isSecret = SecretNames.FindArguments(list.Items.Select(i => (i as ScalarValue)?.Text));
+                var isSecret = SecretArguments.Find(list.Items.Select(i => (i as ScalarValue)?.Text));
                 foreach (var (index, item) in list.Items.Index())
                 {
                     if (isSecret[index])

@@ -35,7 +35,7 @@ internal sealed class KeyFileInvalid : LintRule
     /// <summary>A report prints the finding's line, so the position stays outside of a file with a secret.</summary>
     private static SourceSpan Locate(KvPair pair, DocumentError error)
     {
-        if (pair.File is not { } file || SecretSearch.Contains(file.Text))
+        if (pair.File is not { } file || SecretSearch.MayContain(file.Text))
             return pair.Span;
         var line = Math.Min(error.Line, file.LineCount);
         return new SourceSpan(file, line, 1, file.Line(line).Length);
