@@ -1078,8 +1078,8 @@ definitions:
 
   firewall:
     description: >-
-      A firewall for Consul's ports. It accepts only hosts that need them. The name of a tool is short for a block with
-      tool.
+      Firewall rules that open Consul's ports to the hosts that need them. Only nftables also denies all others. The
+      name of a tool is short for a block with tool.
     type: [string, object, "null"]
     properties:
       tool:

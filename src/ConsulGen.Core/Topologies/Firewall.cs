@@ -13,12 +13,21 @@ public enum FirewallTool
     Ufw,
 }
 
-/// <summary>The firewall that protects Consul's ports on a host.</summary>
+/// <summary>The firewall rules for Consul's ports on a host.</summary>
 /// <param name="Source">The inventory's block, after placeholders are expanded.</param>
 /// <param name="Allowed">In ordinal order of ports.</param>
 public sealed record Firewall(FirewallTool Tool, MapValue Source, ImmutableArray<AllowedSources> Allowed)
 {
     public SourceSpan Span => Source[LevelKey.FirewallTool]?.Span ?? Source.Span;
+
+    /// <summary>
+    /// Whether its rules drop all other callers. For ufw and firewalld, the bundle has only allow rules, and the host's
+    /// other rules are unknown.
+    /// </summary>
+    public bool DeniesOthers => Tool == FirewallTool.Nftables;
+
+    /// <summary>What it does to a caller that it doesn't accept, as in "the firewall blocks Prometheus".</summary>
+    public string Blocks => DeniesOthers ? "blocks" : "has no rule for";
 }
 
 /// <summary>Additional callers of a port.</summary>

@@ -39,10 +39,11 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         var becomes = next.Tool?.ToString().ToLowerInvariant();
         var before = CallersByPort(old);
         var after = CallersByPort(next);
+        var closes = next.Tool is null or FirewallTool.Nftables ? "closes" : "has no rule on";
         var sentences =
             from port in before.Concat(after).Select(p => p.Key).Distinct()
             let change = CompareCallers([.. before[port]], [.. after[port]], $"{old.Datacenter} {next.Datacenter}")
-            from action in new[] { (Verb: "opens", For: change.Opened), (Verb: "closes", For: change.Closed) }
+            from action in new[] { (Verb: "opens", For: change.Opened), (Verb: closes, For: change.Closed) }
             where action.For.Length > 0
             group port by action into ports
             select $"{ports.Key.Verb} {string.Join(", ", ports)} for {ports.Key.For}";

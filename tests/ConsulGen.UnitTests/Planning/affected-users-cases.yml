@@ -237,7 +237,7 @@ warned:
       - replace: '10.1.3.2,'
         with: '10.1.3.2, agent: { ports: { grpc: 8502 } },'
     rule: caller-locked-out
-    message: 'lets no other machine'
+    message: 'no rule for another machine'
   a service gets a new port, and its check keeps the old one:
     edits:
       - replace: 'port: 11211'

@@ -6,6 +6,10 @@ public sealed class ExposureTests
     private const string Secure = "gossip: true\ntls: true\nacl: true\n";
     private const string Plain = "gossip: false\ntls: false\n";
     private const string OpenApi = "agent: { client_addr: 0.0.0.0 }\n";
+    private const string Verified =
+        "gossip: true\ntls: { https: true }\nagent: { client_addr: 0.0.0.0, tls: { https: { verify_incoming: true }";
+    private const string PlainGrpc = "agent: { ports: { grpc: 8502 }, addresses: { grpc: 0.0.0.0 } }\n";
+    private const string OwnFiles = "ca_file: /etc/ca.pem, cert_file: /etc/h.pem, key_file: /etc/h.key";
     private const string Site =
         "server_name: c.example.org, ssl_certificate: /etc/c.pem, ssl_certificate_key: /etc/c.key";
 
@@ -59,6 +63,32 @@ public sealed class ExposureTests
     [InlineData("gossip: true\nacl: true\ntls: { cert: /etc/a.pem, key: /etc/a.key }", "", "certificates-undecided")]
     [InlineData("gossip: true\nacl: true\ntls: { cert: /etc/a.pem, certificates: generated }", "", null)]
     [InlineData("gossip: true\nacl: true\ntls: { ca: /etc/consul.d/tls/ca.pem }", "", null)]
+    [InlineData(Verified + " } }", "", "acl-undecided")]
+    [InlineData(Verified + " }, connect: { enabled: false } }", "", "acl-undecided")]
+    [InlineData(Verified + ", grpc: { verify_incoming: true } } }", "", null)]
+    [InlineData(Verified + " }, ports: { grpc_tls: -1 } }", "", null)]
+    [InlineData(Verified + " } }\nacl: true", "", null)]
+    [InlineData(Verified + " } }\nfirewall: nftables", "", null)]
+    [InlineData(Verified + " } }\nfirewall: ufw", "", "acl-undecided")]
+    [InlineData($"gossip: true\ntls: true\n{PlainGrpc}", "", "acl-undecided")]
+    [InlineData(Secure + PlainGrpc, "", "api-unencrypted")]
+    [InlineData(Secure + PlainGrpc, "consul: { version: 1.12.9 }", "api-unencrypted")]
+    [InlineData($"{Secure}{PlainGrpc}firewall: nftables", "", null)]
+    [InlineData($"{Plain}acl: true\n{PlainGrpc}", "", null)]
+    [InlineData($"{Secure}agent: {{ ports: {{ grpc: 8502 }}, addresses: {{ grpc: 169.254.1.1 }} }}", "", null)]
+    [InlineData("firewall: ufw", "", "acl-undecided")]
+    [InlineData("firewall: firewalld", "", "acl-undecided")]
+    [InlineData("firewall: ufw\nacl: false", "", null)]
+    [InlineData("firewall: ufw\ngossip: true\ntls: true", "", null)]
+    [InlineData($"firewall: ufw\ngossip: true\ntls: true\n{OpenApi}", "", "acl-undecided")]
+    [InlineData($"{Secure}{OpenApi}firewall: ufw", "", null)]
+    [InlineData($"{Secure}{PlainGrpc}firewall: firewalld", "", null)]
+    [InlineData($"{Secure}firewall: firewalld\nui: {{ allow: [10.9.0.0/16] }}", "", null)]
+    [InlineData(
+        "acl: false\nfirewall: ufw\nagent: { client_addr: 0.0.0.0, enable_script_checks: true }",
+        "",
+        "remote-script-checks"
+    )]
     public void an_open_port_needs_a_decision(string top, string datacenter, string? error) =>
         Assert.Equal(error is null ? [] : [error], ListErrors(Write(top, datacenter)));
 
@@ -114,6 +144,41 @@ public sealed class ExposureTests
         Assert.Equal(error is null ? [] : [error], ListErrors(Write("acl: false", servers: site)));
     }
 
+    [Fact]
+    public void each_port_of_consul_has_a_path_or_a_reason() =>
+        Assert.Equal(
+            AgentKeys.Instance.Find("ports")!.Children.Select(key => key.Name).Order(),
+            AccessPathFinder.Ports.Concat(AccessPathFinder.LeftOut.Keys).Order()
+        );
+
+    [Theory]
+    [InlineData("ca_file: /etc/ca.pem", true)]
+    [InlineData(OwnFiles, true)]
+    [InlineData($"{OwnFiles}, verify_outgoing: true", true)]
+    [InlineData($"{OwnFiles}, verify_outgoing: false", true)]
+    [InlineData($"{OwnFiles}, verify_outgoing: true, verify_incoming: false", false)]
+    [InlineData($"{OwnFiles}, verify_outgoing: true, verify_incoming: true", false)]
+    public void only_a_written_value_leaves_the_rpc_port_open(string keys, bool isUndecided)
+    {
+        var top = $"gossip: true\nacl: true\nagent: {{ tls: {{ defaults: {{ {keys} }} }} }}\n";
+        Assert.Equal(isUndecided, ListErrors(Write(top)).Contains("acl-undecided"));
+    }
+
+    [Theory]
+    [InlineData("ca_file: /etc/ca.pem")]
+    [InlineData(OwnFiles)]
+    [InlineData($"{OwnFiles}, verify_outgoing: true")]
+    public void the_first_advice_for_your_certificates_closes_the_rpc_port(string keys)
+    {
+        var top = $"gossip: true\nacl: true\nagent: {{ tls: {{ defaults: {{ {keys} }} }} }}\n";
+        var help = Inputs.CompileExactly(Write(top)).Findings.Single(f => f.Rule == "certificates-undecided").Help!;
+        var after = Inputs.CompileExactly(Write(top + help.Split('`')[1]));
+
+        Assert.Matches("verify: none }` changes no setting, but lets anyone who can reach a server act as", help);
+        Assert.DoesNotContain(after.Findings, finding => finding.Severity == Severity.Error);
+        Assert.Empty(after.Topology.Effects.Exposures);
+    }
+
     [Theory]
     [InlineData("verify_incoming: true, verify_outgoing: true, cert_file: /etc/h.pem, key_file: /etc/h.key")]
     [InlineData("verify_outgoing: true, cert_file: /etc/h.pem, key_file: /etc/h.key")]
@@ -122,7 +187,7 @@ public sealed class ExposureTests
         var top = $"gossip: true\nacl: true\nagent: {{ tls: {{ defaults: {{ ca_path: /etc/cas, {keys} }} }} }}\n";
         var before = Inputs.CompileExactly(Write(top));
         var help = before.Findings.Single(f => f.Rule == "certificates-undecided").Help!;
-        var after = Inputs.CompileExactly(Write(top + help.Split('`')[1]));
+        var after = Inputs.CompileExactly(Write(top + Regex.Match(help, "`([^`]*)` changes no").Groups[1]));
 
         Assert.DoesNotContain(after.Findings, finding => finding.Severity == Severity.Error);
         Assert.True(ValueComparison.AreEqual(before.Topology.Agents[0].Config, after.Topology.Agents[0].Config));

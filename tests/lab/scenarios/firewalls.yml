@@ -3,6 +3,7 @@ name: prod
 consul: { version: 1.21.4 }
 agent: { client_addr: 0.0.0.0, disable_update_check: true }
 gossip: {}
+acl: false
 firewall: nftables
 datacenters:
   dc1:

@@ -17,6 +17,7 @@ datacenters:
     tls: true
     acl: true
     ui: true
+    agent: { addresses: { grpc_tls: 0.0.0.0 } }
     servers: { hosts: { s3: { address: 10.0.0.3 } } }
   issuing:
     tls: { clients: auto_encrypt }

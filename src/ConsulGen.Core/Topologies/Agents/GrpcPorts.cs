@@ -37,7 +37,8 @@ public static class GrpcPorts
             && !ports.Values.Contains(false);
     }
 
-    private static bool IsEncrypted(Agent agent)
+    /// <summary>Whether <c>ports.grpc</c> uses TLS.</summary>
+    internal static bool IsEncrypted(Agent agent)
     {
         if (agent.Version.Has(Feature.GrpcTlsPort))
             return false;

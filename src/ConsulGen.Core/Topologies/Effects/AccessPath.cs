@@ -17,9 +17,8 @@ public enum Audience
     Anyone,
 }
 
-/// <summary>A way from other machines to the HTTP API, the RPC port or a gossip port of an agent.</summary>
-/// <param name="Port">The agent's port: <c>http</c>, <c>https</c>, <c>server</c>, <c>serf_lan</c> or
-/// <c>serf_wan</c>.</param>
+/// <summary>A way from other machines to a port of an agent.</summary>
+/// <param name="Port">Consul's name of the agent's port.</param>
 /// <param name="Access">What a caller can do without a token.</param>
 /// <param name="Span">The setting that opens it. None if it is open by default.</param>
 public sealed record AccessPath(Agent Agent, string Port, Audience Audience, AnonymousAccess Access, SourceSpan Span)
@@ -37,6 +36,11 @@ public sealed record AccessPath(Agent Agent, string Port, Audience Audience, Ano
 
     public bool IsGossip => Port is "serf_lan" or "serf_wan";
 
+    public bool IsGrpc => Port is "grpc" or "grpc_tls";
+
+    /// <summary>Whether the agent's port is one for tokens, and has no TLS.</summary>
+    public bool IsPlainText => Port == "http" || (Port == "grpc" && !GrpcPorts.IsEncrypted(Agent));
+
     /// <summary>Whether callers connect to the agent's own port.</summary>
     public bool IsDirect => Listener is null && Site is null;
 
@@ -46,7 +50,8 @@ public sealed record AccessPath(Agent Agent, string Port, Audience Audience, Ano
         {
             { Site: { } site } => site.PasswordFile is not null,
             { IsGossip: true } => GossipPhase.FromAgent(Agent).VerifiesIncoming,
-            { Port: "http" } => false,
+            { IsPlainText: true } => false,
+            { IsGrpc: true } => Agent.Tls.VerifyIncoming(TlsSettings.Grpc) is not null,
             _ => Agent.Tls.VerifyIncoming(IsApi ? TlsSettings.Https : TlsSettings.Rpc) is not null,
         };
 

@@ -46,7 +46,7 @@ public sealed class Effects
     /// <summary>Which callers the firewalls let through to which listeners.</summary>
     public Connections Reach => Connections.ForTopology(_topology);
 
-    /// <summary>Who reaches the API, RPC and gossip from another machine, and by which path.</summary>
+    /// <summary>Who reaches the ports of agents from another machine, and by which path.</summary>
     public IEnumerable<AccessPath> AccessPaths => _topology.Datacenters.SelectMany(d => AccessPathsIn(d));
 
     /// <summary>The <see cref="AccessPaths"/> to the agents of one datacenter.</summary>

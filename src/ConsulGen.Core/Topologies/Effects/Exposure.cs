@@ -9,6 +9,9 @@ public enum Ability
     /// <summary>Get a client certificate from <c>auto_encrypt</c>.</summary>
     GetCertificate,
 
+    /// <summary>Get the certificate of a service of the mesh over gRPC, and so pass its intentions.</summary>
+    Impersonate,
+
     Read,
 
     Write,
@@ -26,7 +29,7 @@ public enum Safeguard
 
     Acl,
 
-    /// <summary>TLS for the API or for a site.</summary>
+    /// <summary>TLS for the API, for gRPC or for a site.</summary>
     Https,
 
     /// <summary>An agent without the default token that ConsulGen adds for DNS.</summary>

@@ -1,11 +1,11 @@
+using ConsulGen.Core.Consul;
+
 namespace ConsulGen.Core.Topologies;
 
 /// <summary>Finds what a stranger can do on each path to a datacenter, and whether the inventory allows it.</summary>
 /// <remarks>The lab's scenario strangers.sh compares the result with real agents.</remarks>
 internal sealed class ExposureFinder(Datacenter datacenter)
 {
-    private static readonly string[] RpcTlsKeys = ["ca_file", "ca_path", "verify_incoming", "verify_outgoing"];
-
     /// <summary>Whether each server that lets everyone change the data is meant to.</summary>
     private readonly bool _serversAreOpenOnPurpose = datacenter
         .Servers.Where(server => server.IsManaged && !server.Acl.DeniesByDefault)
@@ -24,6 +24,7 @@ internal sealed class ExposureFinder(Datacenter datacenter)
         {
             { Agent.IsManaged: false } => [],
             { IsApi: true } => FindAtApi(path),
+            { IsGrpc: true } => FindAtGrpc(path),
             { IsGossip: true } => FindAtGossip(path),
             _ => FindAtRpc(path),
         };
@@ -39,7 +40,7 @@ internal sealed class ExposureFinder(Datacenter datacenter)
             yield return new(path, Ability.Join, Safeguard.Gossip, DecidesGossip(agent));
         // Each agent has this port, so its path also stands for the calls that the agent makes to the servers.
         if (path.Port == "serf_lan" && agent.Acl.IsOn && agent.Tls.VerifyOutgoing(TlsSettings.Rpc) is null)
-            yield return new(path, Ability.Listen, Safeguard.Tls, DecidesTls(agent));
+            yield return new(path, Ability.Listen, Safeguard.Tls, AllowsPlainText(agent));
     }
 
     private IEnumerable<Exposure> FindAtRpc(AccessPath path)
@@ -48,7 +49,7 @@ internal sealed class ExposureFinder(Datacenter datacenter)
             yield break;
         // Raft shares this port, and checks no token.
         if (!path.NeedsCredentials)
-            yield return new(path, Ability.Join, Safeguard.Tls, DecidesTls(path.Agent));
+            yield return new(path, Ability.Join, Safeguard.Tls, DecidesTls(path.Agent, "verify_incoming"));
         var issuesCertificates = path.Agent.Automatic.IssuesCertificates;
         if (!path.Access.IsOpen || (path.NeedsCredentials && !issuesCertificates))
             yield break;
@@ -70,16 +71,38 @@ internal sealed class ExposureFinder(Datacenter datacenter)
 
         if (!agent.Acl.IsOn || ContainerBridge.IsOnlyForContainers(path))
             yield break;
-        // `tls: false` allows plain HTTP too. An inventory with TLS looks as if its tokens were safe.
         if (IsPlainText(path))
-            yield return agent.Tls.IsOn
-                ? new(path, Ability.Listen, Safeguard.Https, IsAllowed: false)
-                : new(path, Ability.Listen, Safeguard.Tls, DecidesTls(agent));
+            yield return CaptureTokens(path);
         // Without `default_policy: deny`, the token adds no right.
         var needsNoCredentials = path is { Audience: > Audience.Members, NeedsCredentials: false };
         if (needsNoCredentials && !path.Access.ChangesData && agent.Acl.HasDerivedDefaultToken)
             yield return new(path, Ability.Read, Safeguard.NoDefaultToken, IsAllowed: false);
     }
+
+    /// <remarks>
+    /// Tried with 2.1.1: a server signs a certificate for any service, also if it has none of its own for the port.
+    /// ACLs that deny by default prevent that. Each agent also sends its proxies their private keys (agent/xds).
+    /// </remarks>
+    private IEnumerable<Exposure> FindAtGrpc(AccessPath path)
+    {
+        var agent = path.Agent;
+        if (path is { AdmitsStrangers: true, Access.IsOpen: true })
+        {
+            var hasServerApi = agent.IsServer && agent.Version.Has(Feature.GrpcServerApi);
+            if (agent.Mesh.IsOn && (hasServerApi || agent.Mesh.HasServices))
+                yield return WithoutToken(path, Ability.Impersonate);
+            yield return WithoutToken(path, Ability.Read);
+        }
+
+        if (agent.Acl.IsOn && IsPlainText(path) && !ContainerBridge.IsOnlyForContainers(path))
+            yield return CaptureTokens(path);
+    }
+
+    /// <remarks><c>tls: false</c> allows plain ports too. An inventory with TLS looks as if tokens were safe.</remarks>
+    private static Exposure CaptureTokens(AccessPath path) =>
+        path.Agent.Tls.IsOn
+            ? new(path, Ability.Listen, Safeguard.Https, IsAllowed: false)
+            : new(path, Ability.Listen, Safeguard.Tls, AllowsPlainText(path.Agent));
 
     private Exposure WithoutToken(AccessPath path, Ability ability)
     {
@@ -90,7 +113,7 @@ internal sealed class ExposureFinder(Datacenter datacenter)
 
     /// <remarks>A listener passes connections on as they are, so the agent's own port stands for it.</remarks>
     private static bool IsPlainText(AccessPath path) =>
-        path.Site is { } site ? !site.HasTls && !site.IsOnlyForItsHost : path is { Port: "http", IsDirect: true };
+        path.Site is { } site ? !site.HasTls && !site.IsOnlyForItsHost : path is { IsPlainText: true, IsDirect: true };
 
     /// <summary>Whether the inventory turns ACLs off, which says that it trusts the whole network.</summary>
     private static bool TrustsNetwork(Agent agent) =>
@@ -106,9 +129,14 @@ internal sealed class ExposureFinder(Datacenter datacenter)
     private static bool DecidesGossip(Agent agent) =>
         TrustsNetwork(agent) || agent.Declined.Gossip || agent.Security.Gossip is not null || agent.GossipKey is { };
 
-    private static bool DecidesTls(Agent agent) =>
+    /// <remarks>Whoever may act as a server gets all tokens anyway.</remarks>
+    private static bool AllowsPlainText(Agent agent) =>
+        DecidesTls(agent, "verify_outgoing") || DecidesTls(agent, "verify_incoming");
+
+    /// <summary>Whether a written value turns a verification off. A key that is only missing decides nothing.</summary>
+    private static bool DecidesTls(Agent agent, string key) =>
         TrustsNetwork(agent)
         || agent.Declined.Tls
-        || agent.Security.Tls is not null
-        || RpcTlsKeys.Any(key => agent.Tls.Find(TlsSettings.Rpc, key) is not null);
+        || agent.Security.Tls?.Text("verify") is "none" or "outgoing"
+        || agent.Tls.Find(TlsSettings.Rpc, key) is { IsOn: false };
 }

@@ -21,7 +21,7 @@ internal sealed class ApiWithoutAcl : LintRule
                 span,
                 $"Anyone who can reach {HostList.Summarize([.. agents])} can {access.Describe()}. The API listens on "
                     + $"the network, and {access.DescribeCause()}.",
-                $"{help} Or add a `firewall`, or listen only on 127.0.0.1.",
+                $"{help} Or set `firewall: nftables`, or listen only on 127.0.0.1.",
                 fileHelp: "Turn on ACLs with `default_policy: deny` on servers and clients, or let the API listen "
                     + "only on 127.0.0.1."
             );

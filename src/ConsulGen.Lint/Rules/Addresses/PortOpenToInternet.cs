@@ -18,7 +18,7 @@ internal sealed class PortOpenToInternet : LintRule
                 Listening.SpanOf(first, "dns").SpanOr(first),
                 $"A DNS resolver for all domains listens on the public address of {HostList.Summarize(open)}. Unless a "
                     + $"firewall blocks port {first.Ports.Dns}, everyone on the internet can use it.",
-                "Set `addresses.dns` to 127.0.0.1 or to a private address. Or add `firewall`.",
+                "Set `addresses.dns` to 127.0.0.1 or to a private address. Or add `firewall: nftables`.",
                 fileHelp: "Set `addresses.dns` to 127.0.0.1 or to a private address."
             );
     }

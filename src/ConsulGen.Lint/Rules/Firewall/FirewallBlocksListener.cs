@@ -26,14 +26,15 @@ internal sealed class FirewallBlocksListener : LintRule
                 if (!ports.Any(port => AllowsContainers(port, bridge)))
                     report(
                         ports.Key,
-                        $"Containers can't reach the agent on `{bridge.Interface}`, because the firewall drops them.",
+                        $"Containers can't reach the agent on `{bridge.Interface}`, because the firewall "
+                            + $"{ports.First().Agent.Firewall!.Blocks} them.",
                         $"Add the network of the containers to `firewall.allow.{ports.First().Name}`."
                     );
             }
             else if (ports.Any(IsForOthers) && !ports.Any(port => HasCaller(port, topology)))
                 report(
                     ports.Key,
-                    "The agent listens on the network, but the firewall lets no other machine or container connect.",
+                    "The agent listens on the network, but the firewall has no rule for another machine or container.",
                     $"Add the networks of the callers to `firewall.allow.{ports.First().Name}`. For local callers, "
                         + $"listen on 127.0.0.1."
                 );

@@ -19,7 +19,7 @@ internal sealed class FirewallBlocksUi : DatacenterRule
             if (!isBalanced && firewall.Allowed.All(allowed => allowed.Port != port))
                 report(
                     ui.Span,
-                    "Browsers on other machines can't open the web UI, because the firewall blocks them.",
+                    $"Browsers on other machines can't open the web UI, because the firewall {firewall.Blocks} them.",
                     "Name their networks, such as `ui: { allow: [10.9.0.0/16] }`. If you only open the UI through "
                         + "SSH, use `allow: [127.0.0.1]`."
                 );

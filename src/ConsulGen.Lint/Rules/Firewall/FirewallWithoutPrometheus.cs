@@ -23,8 +23,8 @@ internal sealed class FirewallWithoutPrometheus : LintRule
             reported.Add(firewall.Span);
             report(
                 firewall.Span,
-                $"The firewall of {agent.Name} blocks Prometheus on the `{blocked.Name}` port, so there are no "
-                    + $"metrics.",
+                $"The firewall of {agent.Name} {firewall.Blocks} Prometheus on the `{blocked.Name}` port, so there "
+                    + $"are no metrics.",
                 "Set `prometheus.address` to the address of the Prometheus server."
             );
         }

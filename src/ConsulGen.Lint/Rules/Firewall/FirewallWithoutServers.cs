@@ -14,9 +14,9 @@ internal sealed class FirewallWithoutServers : LintRule
                     continue;
                 reportOnce(
                     firewall.Span,
-                    $"The firewall of {client.Name} blocks the servers of {datacenter.Name}. They are not in this "
-                        + $"inventory, so ConsulGen can't allow their addresses. The servers report {client.Name} "
-                        + $"as failed.",
+                    $"The firewall of {client.Name} {firewall.Blocks} the servers of {datacenter.Name}. They are not "
+                        + $"in this inventory, so ConsulGen can't allow their addresses. The servers report "
+                        + $"{client.Name} as failed.",
                     "Add the servers' addresses to `firewall.allow.serf_lan`, or set the datacenter's `networks`."
                 );
             }

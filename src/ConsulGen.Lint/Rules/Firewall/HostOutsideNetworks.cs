@@ -20,7 +20,7 @@ internal sealed class HostOutsideNetworks : LintRule
                     ? advertised.Span
                     : first.AddressSpan,
                 $"{HostList.Summarize(outside)} {(outside.Count == 1 ? "is" : "are")} outside the `networks` of "
-                    + $"{datacenter.Name}. Firewalls block gossip and RPC from {address}.",
+                    + $"{datacenter.Name}. Firewalls have no rule for gossip and RPC from {address}.",
                 $"Correct the address, or add its network to `datacenters.{datacenter.Name}.networks`."
             );
 

@@ -19,8 +19,9 @@ internal sealed class RestrictionNotEnforced : LintRule
                     report(
                         entry.KeySpan,
                         $"`{key}` restricts nothing on {host.Name}, because that host has no firewall.",
-                        $"Set `firewall.tool` to nftables, firewalld or ufw. If your own firewall restricts the port, "
-                            + $"remove `{key}`."
+                        $"Set `firewall.tool` to nftables. With firewalld or ufw, the list only opens the port, and "
+                            + $"your own rules must keep others out. If your own firewall restricts the port, remove "
+                            + $"`{key}`."
                     );
     }
 

@@ -18,7 +18,7 @@ internal sealed class BackendOnLoopback : LintRule
                     + $"{Listening.Describe(agents.First(), name)}.",
                 ReferenceEquals(listener, balancer.SiteRoute)
                     ? $"Set `ui: true` on the {listener.Role.Key}. This opens their API to the network, so protect it "
-                        + "with ACLs or a firewall."
+                        + "with ACLs or `firewall: nftables`."
                     : Advise(agents.First(), listener)
             );
         }
@@ -33,6 +33,6 @@ internal sealed class BackendOnLoopback : LintRule
         if (name == "http" && (agent.Ports.Https.IsOpen || (agent.Tls.IsOn && agent.Acl.IsOn)))
             return $"Forward HTTPS: `listeners: {{ {role}: [https] }}`. Plain HTTP would send tokens in clear text.";
         return $"On the {role}, set `agent.addresses.{name}` to `\"127.0.0.1 ${{address}}\"`. This opens the port to "
-            + "the network, so protect it with ACLs or a firewall.";
+            + "the network, so protect it with ACLs or `firewall: nftables`.";
     }
 }

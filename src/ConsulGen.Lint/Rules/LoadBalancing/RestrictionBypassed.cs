@@ -35,14 +35,17 @@ internal sealed class RestrictionBypassed : LintRule
         var isForUi = path.Span == agent.Security.Ui?.Span;
         var isDerived = path.Span.Exists && (isForUi || path.Span == topology.Monitoring?.Source.Span);
         var restriction = sites.Select(NameRestriction).FirstOrDefault(name => name is not null);
-        // With a firewall, only an `allow` for everyone opens the port. restriction-not-enforced reports `ui.allow`.
-        if (!isDerived || restriction is null || agent.Firewall is not null || agent.Security.Ui?["allow"] is not null)
+        // An `allow` for the port is a decision too. restriction-not-enforced reports `ui.allow` without a firewall.
+        var namesCallers = agent.Security.Ui?["allow"] is not null
+            || agent.Firewall?.Allowed.Any(allowed => allowed.Port == path.Port) is true;
+        if (!isDerived || restriction is null || namesCallers || agent.Firewall is { DeniesOthers: true })
             return;
+        var verb = agent.Firewall is null ? "Add" : "Set";
         var fix = (isForUi, agent.Site) switch
         {
-            (true, null) => "Add `firewall: nftables`, which lets only the load balancers in.",
+            (true, null) => $"{verb} `firewall: nftables`, which lets only the load balancers in.",
             (true, _) => "Remove `ui`, because the site turns the UI on by itself.",
-            _ => "Add `firewall: nftables`, and set `prometheus.address` to the address of the Prometheus server.",
+            _ => $"{verb} `firewall: nftables`, and set `prometheus.address` to the address of the Prometheus server.",
         };
         report(
             path.Span,

@@ -39,7 +39,7 @@ internal sealed class ScrapeUnreachableAgent : LintRule
             start
                 + (needsHttps ? " `tls.https: true` and `agent.addresses.https`" : $" `agent.addresses.{name}`")
                 + " to `\"127.0.0.1 ${address}\"`. This opens the whole API to the network, so protect it with ACLs or "
-                + "a firewall."
+                + "`firewall: nftables`."
                 + (monitoring.ScrapesAgents ? "" : $" You can also add `{name}` to a load balancer.")
         );
     }

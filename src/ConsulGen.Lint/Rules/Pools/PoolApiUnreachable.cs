@@ -25,7 +25,7 @@ internal sealed class PoolApiUnreachable : DatacenterRule
         else if (servers.Firewall is { } firewall && !firewall.Allowed.Any(a => a.Port == port))
             report(
                 firewall.Span.SpanOr(servers),
-                $"`deploy.api` can't reach the servers, because their firewall blocks {protocol}.",
+                $"`deploy.api` can't reach the servers, because their firewall {firewall.Blocks} {protocol}.",
                 $"Add the network of the machine that deploys to `firewall.allow.{port}`."
             );
     }

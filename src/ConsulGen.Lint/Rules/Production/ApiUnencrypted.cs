@@ -10,10 +10,8 @@ internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
 
     public override void Check(Topology topology, Report report)
     {
-        var leaking = topology
-            .Effects.Exposures.Where(exposure => exposure.Missing == Safeguard.Https)
-            .Select(exposure => exposure.Path.Span)
-            .ToHashSet();
+        var paths = topology.Effects.Exposures.Where(e => e.Missing == Safeguard.Https).Select(e => e.Path).ToList();
+        var leaking = paths.Where(path => !path.IsGrpc).Select(path => path.Span).ToHashSet();
 
         var open = topology.Agents.Where(agent =>
             Listening.IsOpen(agent, "http")
@@ -33,6 +31,15 @@ internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
                 fileHelp: "Set `ports.https`, and move the callers there. Then set `addresses.http` to 127.0.0.1."
             );
         }
+
+        foreach (var agents in paths.Where(p => p.IsGrpc).GroupBy(p => p.Span.SpanOr(p.Agent), p => p.Agent))
+            report(
+                agents.Key,
+                GrpcUnencrypted.Describe([.. agents]),
+                GrpcUnencrypted.Advise(agents.First()) + Accept,
+                isAlwaysOn: true,
+                fileHelp: GrpcUnencrypted.Advise(agents.First())
+            );
 
         foreach (var site in topology.Hosts.Select(host => host.Site).OfType<Site>().DistinctBy(site => site.Span))
             if (!site.HasTls)

@@ -14,28 +14,50 @@ internal sealed class CertificatesUndecided : LintRule
         {
             if (agent.Tls.FindUndecidedFile() is not { } file)
                 continue;
-            var line = agent.Security.Tls is null
-                ? $"`tls: {{ {ListKeys(agents.Where(a => a.Security.Tls is null))} }}`, which changes no setting"
-                : "`certificates: external` to `tls`";
+            var withOwnKeys = agents.Where(a => a.Security.Tls is null).ToList();
+            var advice = agent.Security.Tls is null ? Advise(withOwnKeys) : "add `certificates: external` to `tls`.";
             report(
                 agent.SpanOf(file.Value),
                 "A deployment would replace this file with one from ConsulGen's CA, and the inventory doesn't say "
                     + "whose file it is.",
-                $"To keep the files on the hosts, add {line}. To let ConsulGen create and renew them, write "
+                $"To keep the files on the hosts, {advice} To let ConsulGen create and renew them, write "
                     + $"`generated` instead of `external`."
             );
             return;
         }
     }
 
-    /// <summary>The keys of a <c>tls</c> block that changes none of the agents.</summary>
-    private static string ListKeys(IEnumerable<Agent> agents)
+    /// <summary>Names the <c>tls</c> block that keeps the agents' files, and says what else it does.</summary>
+    private static string Advise(List<Agent> agents)
     {
-        var keys =
-            from agent in agents
-            from entry in Tls.KeepCertificates(agent.Config, agent.IsServer).Entries
+        var kept = agents.SelectMany(agent => Tls.KeepCertificates(agent.Config, agent.IsServer).Entries);
+        var keys = kept.DistinctBy(entry => entry.Key).ToDictionary(entry => entry.Key, entry => entry.Value);
+        var unchanged = Format(keys);
+        if (!keys.Remove("verify"))
+            return $"add {unchanged}, which changes no setting.";
+        // Verification needs the files that the agents' own keys leave out.
+        if (agents.Exists(agent => !agent.Tls.HasCa(TlsSettings.Rpc)))
+            keys.Remove("ca");
+        if (agents.Exists(agent => !agent.Tls.HasCertificate(TlsSettings.Rpc) && !agent.Tls.GetsCertificate))
+        {
+            keys.Remove("cert");
+            keys.Remove("key");
+        }
+
+        var who = agents.Exists(agent => agent.IsServer && agent.Tls.VerifyIncoming(TlsSettings.Rpc) is null)
+            ? "anyone who can reach a server"
+            : "anyone with a certificate of your CA";
+        return $"add {Format(keys)}. This also turns on the verification that your keys leave out. For a running "
+            + $"cluster, `consulgen plan` shows the steps. {unchanged} changes no setting, but lets {who} act as a "
+            + "server, and copy all keys and tokens.";
+    }
+
+    private static string Format(Dictionary<string, Value> keys)
+    {
+        var entries =
+            from entry in keys
             orderby entry.Key != "certificates", entry.Key
             select $"{entry.Key}: {((ScalarValue)entry.Value).Text}";
-        return string.Join(", ", keys.Distinct());
+        return $"`tls: {{ {string.Join(", ", entries)} }}`";
     }
 }

@@ -84,12 +84,15 @@ internal sealed class CallerLockedOut : RiskRule
             var caller = isPrometheus ? $"Prometheus at {source}" : $"Callers from `{source}`";
             if (source == AllowedSources.Anyone)
                 caller = "Callers outside of `firewall.allow`";
+            var names = Sentences.List(ports.Select(port => $"`{port.Port}`"));
+            var isDropped = hosts.TrueForAll(host => host.Firewall!.DeniesOthers);
             var setting = isPrometheus ? change.New.Monitoring!.Source["address"] : hosts[0].Firewall!.Source["allow"];
             report(
                 Severity.Warning,
                 setting is { Span.Exists: true } ? setting.Span : hosts[0].Firewall!.Span,
-                $"{caller} can no longer reach the port {Sentences.List(ports.Select(port => $"`{port.Port}`"))} of "
-                    + $"{PlanText.Describe(hosts, change)}, because the firewall drops these connections.",
+                $"{caller} {(isDropped ? "can" : "may")} no longer reach the port {names} of "
+                    + $"{PlanText.Describe(hosts, change)}, because the firewall "
+                    + $"{(isDropped ? "drops" : "has no rule for")} these connections.",
                 isPrometheus
                     ? "Check `prometheus.address`. While Prometheus moves, list both addresses."
                     : "Keep these callers in `firewall.allow` or `ui.allow`, until they no longer connect.",
@@ -157,7 +160,7 @@ internal sealed class CallerLockedOut : RiskRule
                     Severity.Warning,
                     affected.First().SpanOf("addresses", "client_addr", "ports"),
                     $"{PlanText.Describe(affected.Select(a => a.Agent), change)} will offer {affected.Key} on the "
-                        + "network, but the firewall lets no other machine or container connect.",
+                        + "network, but the firewall has no rule for another machine or container.",
                     "Add the networks of the callers to `firewall.allow`. For local callers, listen on 127.0.0.1.",
                     affected.Select(agent => agent.Name)
                 );

@@ -7,6 +7,7 @@ namespace ConsulGen.Plan;
 internal sealed class PortExposed : RiskRule
 {
     private const string NoFirewall = "have no firewall, so Consul's ports are open to everyone";
+    private const string OnlyAllowRules = "have only allow rules, so the host's other rules can admit anyone";
 
     private static readonly ImmutableArray<string> ClientPorts = ["http", "https", "grpc", "grpc_tls", "dns"];
 
@@ -24,7 +25,7 @@ internal sealed class PortExposed : RiskRule
                 Severity.Warning,
                 exposed.Select(e => e.Span).FirstOrDefault(span => span.Exists, exposed.First().Host.Span),
                 $"{PlanText.Describe(exposed.Select(e => e.Host), change)} will {exposed.Key}.",
-                "Use `firewall`, and list only the networks of the callers in `firewall.allow`.",
+                "Use `firewall: nftables`, and list only the networks of the callers in `firewall.allow`.",
                 exposed.Select(e => e.Host.Name)
             );
     }
@@ -33,6 +34,8 @@ internal sealed class PortExposed : RiskRule
     {
         if (next is not { IsManaged: true })
             return null;
+        if (old?.Firewall is { DeniesOthers: true } && next.Firewall is { DeniesOthers: false } weaker)
+            return new Exposure(next, OnlyAllowRules, weaker.Span);
         if (next.Firewall is { } firewall)
             return OpenToEveryone(next, keys.SelectMany(key => key.OpenedToEveryone), firewall.Span);
         if (old is null)

@@ -39,6 +39,7 @@ config_entries:
   - { kind: terminating-gateway, name: exit, services: [{ name: mainframe }, { name: "*" }] }
 lint:
   ignore:
+    remote-script-checks: the unit of such an agent is what the case shows
     api-unencrypted: a test
     restriction-bypassed: a test
     api-without-acl: shows a policy that allows

@@ -99,3 +99,4 @@ prometheus:
     query_log_file: /var/log/queries.log
   jobs:
     storefront: { services: [shop], tags: [metrics.v2], consul_labels: [node, service], scheme: https, metrics_path: /stats, scrape_interval: 8s, meta_labels: [team, app] }
+lint: { ignore: { api-unencrypted: each port has a value here } }

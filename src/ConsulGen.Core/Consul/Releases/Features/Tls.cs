@@ -19,6 +19,10 @@ public sealed partial class Feature
     /// <remarks>docs, upgrade to specific versions, 1.13; github.com/hashicorp/consul issues 14211 and 14668.</remarks>
     public static readonly Feature GrpcTlsWithoutHttps = new("1.13.0");
 
+    /// <summary>A server's gRPC port also signs certificates of the mesh. Before, it only configures proxies.</summary>
+    /// <remarks>agent/grpc/public/services/connectca/sign.go of 1.13.0.</remarks>
+    public static readonly Feature GrpcServerApi = new("1.13.0");
+
     /// <summary>
     /// A reload changes the certificate of the gRPC port; before, the port keeps the one from the agent's start.
     /// </summary>
