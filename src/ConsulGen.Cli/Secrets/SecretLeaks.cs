@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -27,24 +28,30 @@ internal sealed partial class SecretLeaks(CliContext context)
 
     /// <summary>
     /// The files anywhere in the inventory's repository in which Git stores one of the cluster's secrets, and the
-    /// private keys in the directory of secrets. The paths are from the current directory.
+    /// private keys in the directory of secrets. A fresh clone can lack the secrets, so it also knows the files of an
+    /// export by their form. The paths are from the current directory.
     /// </summary>
     private List<string> ListTrackedCopies(SecretsArguments secrets, string output)
     {
         var known = secrets.OpenKnownSecrets();
-        if (known.IsEmpty || context.Git.FindRepository(secrets.Inventory) is not { } repository)
+        var hasSecrets = !known.IsEmpty || !secrets.Topology.RequiredSecrets.IsEmpty;
+        if (!hasSecrets || context.Git.FindRepository(secrets.Inventory) is not { } repository)
             return [];
         // The hosts' files are most of a repository, and have only what their sources have.
         var bundles = Path.GetFullPath(output);
         var skipped = LinkPolicy.IsBelow(bundles, repository.Root) ? $"{repository.Relative(bundles)}/*/hosts/*" : null;
         var directory = repository.Relative(secrets.Directory);
+        var exported = new ExportedSecretFiles(secrets.Topology);
         return
         [
-            .. from file in repository.SearchTracked(KnownSecrets.Pattern, skipped, Limits.Bytes)
+            .. from file in repository.SearchTracked(KnownSecrets.Pattern, skipped, IsSuspect, Limits.Bytes)
             let isStrayKey = GitEntry.IsAtOrBelow(file.Path, directory) && KnownSecrets.HasPrivateKey(file.Text)
-            where isStrayKey || known.Find(file.Text).Any()
+            let isExported = exported.CanBeCopy(file.Path) && ExportedSecretFiles.HasSecret(file.Path, file.Text)
+            where isStrayKey || isExported || known.Find(file.Text).Any()
             select LocalPath.GetRelativePath(".", Path.Join(repository.Root, file.Path)),
         ];
+
+        bool IsSuspect(string path) => !known.IsEmpty || exported.CanBeCopy(path);
     }
 
     /// <summary>The problem for <c>check</c> and <c>secrets --check</c>. Null if Git tracks no plain secret.</summary>

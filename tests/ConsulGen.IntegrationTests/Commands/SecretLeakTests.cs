@@ -119,6 +119,29 @@ public sealed class SecretLeakTests : SecretsFixture
     }
 
     [ConditionalFact("git")]
+    public void a_copy_of_an_export_fails_the_check_without_the_secrets()
+    {
+        Git("init", "-q");
+        Succeed(Secured, "--new-cluster");
+        Assert.Equal(0, Tool.Run("export", Scratch["prod.yml"], "--secrets", Keys, "-o", Scratch["export"]).ExitCode);
+        Directory.Delete(Keys, recursive: true);
+        Scratch.Write("shop/secrets.json", $$"""{ "tenant": "{{Uuid}}" }""");
+        Git("add", ".");
+        Assert.DoesNotContain("plain copies", Check(), StringComparison.Ordinal);
+
+        foreach (var name in (string[])["secrets.json", "tls/agent-key.pem"])
+        {
+            var copy = "roles/web1-" + Path.GetFileName(name);
+            Scratch.Write(copy, File.ReadAllText(Scratch["export/web1/rootfs/etc/consul.d/" + name]));
+            Git("add", copy);
+            Assert.Matches($@"plain copies of the secrets of prod: \S*{copy}\.", Check());
+            Git("rm", "-qf", copy);
+        }
+
+        string Check() => Tool.Run("check", Scratch["prod.yml"], "-o", Scratch["output"]).ToString();
+    }
+
+    [ConditionalFact("git")]
     public void git_ignores_a_copy_of_an_exported_host()
     {
         Git("init", "-q");

@@ -129,10 +129,16 @@ internal sealed class GitRepository : IDisposable
 
     /// <summary>The text files of the index that match an extended regular expression, with their content.</summary>
     /// <param name="skipped">A pattern for paths from the root, in which <c>*</c> also matches slashes.</param>
+    /// <param name="isWanted">Selects the paths whose content is read.</param>
     /// <returns>Paths from the root. It leaves out files that are larger than the limit.</returns>
-    public IEnumerable<(string Path, string Text)> SearchTracked(string expression, string? skipped, int maxBytes)
+    public IEnumerable<(string Path, string Text)> SearchTracked(
+        string expression,
+        string? skipped,
+        Func<string, bool> isWanted,
+        int maxBytes
+    )
     {
-        foreach (var path in _searches.GetOrAdd((expression, skipped), Search))
+        foreach (var path in _searches.GetOrAdd((expression, skipped), Search).Where(isWanted))
             if (FindObject($":0:{path}") is { } file && ReadStored(file.Hash, maxBytes) is { } bytes)
                 yield return (path, Encoding.UTF8.GetString(bytes));
     }
