@@ -1,3 +1,4 @@
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Compiler;
@@ -5,11 +6,12 @@ namespace ConsulGen.Compiler;
 /// <summary>Knows secrets that have no telling form, by asking Git and the cluster's directory of secrets.</summary>
 public interface ISecretOrigins
 {
-    /// <summary>Where the repository's own <c>.gitignore</c> ignores an untracked file. Null if it doesn't.</summary>
-    string? FindIgnorePattern(string path);
+    /// <summary>How the repository's own files make Git ignore or encrypt a file. Null if they don't.</summary>
+    Protection? FindProtection(string path);
 
-    /// <summary>Whether Git ignores the bundle, so that nobody commits it.</summary>
-    bool IgnoresBundle(Topology topology);
+    /// <summary>The first of some files of the bundle that isn't protected like an origin. Null if all are.</summary>
+    /// <param name="paths">From the top of the bundle. They needn't exist.</param>
+    string? FindExposed(Topology topology, IEnumerable<string> paths, Protection origin);
 
     /// <summary>The keys and tokens of the cluster in a text, each with its position and its name.</summary>
     IEnumerable<(int Index, int Length, string Name)> FindClusterSecrets(Topology topology, string text);

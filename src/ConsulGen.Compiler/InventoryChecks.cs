@@ -19,6 +19,9 @@ internal sealed record InventoryChecks(
     FindingBag Found
 )
 {
+    /// <summary>What the inventory reads from files that the team protects.</summary>
+    public ImmutableArray<ProtectedValue> Protected { get; init; } = [];
+
     /// <summary>The rules that have been asked for.</summary>
     private ImmutableHashSet<string> Rules { get; init; } = [];
 
@@ -48,6 +51,12 @@ internal sealed record InventoryChecks(
             fileChecks.Add(new PathCheck(topology));
         if (SecretInBundle.CreateSearch(topology, searching.GetAwaiter().GetResult(), findings) is { } search)
             fileChecks.Add(search);
+        var values = Protected.RemoveAll(value => !wanted.Contains(value.Rule));
+        var origins = new ProtectedValueCheck(topology, values, inventory.Options.SecretOrigins);
+        findings.RemoveAll(finding => finding.Rule == SecretInBundle.Rule && origins.DecidesAbout(finding.Span));
+        origins.ReportLists(findings);
+        if (origins.NeedsFiles)
+            fileChecks.Add(origins);
         var canRender = findings.Findings.All(finding => inventory.LintSettings.Rules[finding.Rule].AllowsRendering);
         return this with
         {

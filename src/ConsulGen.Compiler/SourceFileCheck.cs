@@ -12,7 +12,7 @@ internal sealed class SourceFileCheck(Topology topology, ISecretOrigins origins,
     public void CheckHostList(SourceText list, SourceSpan name)
     {
         var secrets = SecretSearch.Find(list.Text).ToList();
-        if (secrets.Count == 0 || origins.FindIgnorePattern(list.Location) is not null)
+        if (secrets.Count == 0 || origins.FindProtection(list.Location) is not null)
             return;
         var names = secrets.Select(secret => secret.Name).Where(word => PlainWord.IsMadeOf(word, "_")).Distinct();
         var examples = names.Any() ? $" ({HostNames.Short(names.Select(word => word.Truncate()))})" : "";
@@ -22,19 +22,6 @@ internal sealed class SourceFileCheck(Topology topology, ISecretOrigins origins,
                 + "commit to Git.",
             $"Remove it from that file and from `hosts_from.vars`. {SecretInBundle.FalseAlarm}"
         );
-    }
-
-    /// <summary>Checks a file whose text reaches the bundle, such as a base, a template or a custom file.</summary>
-    public void CheckNotIgnored(SourceText file, SourceSpan name)
-    {
-        if (origins.FindIgnorePattern(file.Location) is { } pattern && !origins.IgnoresBundle(topology))
-            Report(
-                name,
-                $"Git ignores {file.Path} because of {pattern}, but its content would be in the bundle, which you "
-                    + "commit to Git.",
-                "If it has a secret, put it on the host with your own tools. Otherwise, add it with `git add --force`, "
-                    + "because a fresh clone needs it too."
-            );
     }
 
     /// <summary>Reports the cluster's own keys and tokens in a file.</summary>

@@ -19,7 +19,7 @@ internal static class AnsibleExport
         // A warning can mean that Ansible has skipped some hosts.
         if (result.Error.Length > 0)
             context.Error.Write($"Ansible says about {input}:\n{result.Error}\n");
-        return AnsibleVaultFiles.MarkVariables(result.Output, input, vaultPasswordFile, context);
+        return ProtectedAnsibleFiles.MarkVariables(result.Output, input, vaultPasswordFile, context);
     }
 
     /// <summary>Runs <c>ansible-inventory --list</c>, and prints nothing.</summary>

@@ -135,7 +135,8 @@ internal static partial class InventoryInput
                 if (onDisk != path)
                     return new FileResult(null, $"It is spelled {onDisk}, and the case counts on Linux.");
                 var kind = ReadBudget.FindKind(path, directory);
-                return new FileResult(ReadFile(path, kind, budget, isLinkChecked: true));
+                var bytes = budget.Read(path, kind, limit => InputFile.ReadUpTo(path, limit, isLinkChecked: true));
+                return EncryptedFile.Refuse(bytes) ?? new FileResult(TextFile.ToSource(path, bytes));
             }
             catch (InputException e)
             {
@@ -143,8 +144,8 @@ internal static partial class InventoryInput
             }
         };
 
-    private static SourceText ReadFile(string path, InputKind kind, ReadBudget budget, bool isLinkChecked = false) =>
-        TextFile.ToSource(path, budget.Read(path, kind, limit => InputFile.ReadUpTo(path, limit, isLinkChecked)));
+    private static SourceText ReadFile(string path, InputKind kind, ReadBudget budget) =>
+        TextFile.ToSource(path, budget.Read(path, kind, limit => InputFile.ReadUpTo(path, limit)));
 
     /// <summary>The files below a directory, at any depth. It enters no link, hidden directory or bundle.</summary>
     private static FileSystemEnumerable<string> ListNestedFiles(string directory)

@@ -1,5 +1,4 @@
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Text;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
@@ -11,16 +10,20 @@ internal sealed class SecretOrigins(GitSession git, string output, string? secre
 {
     private KnownSecrets? _known;
 
-    public string? FindIgnorePattern(string path)
-    {
-        path = LinkPolicy.NameOf(path);
-        return git.FindRepository(path)?.FindSharedIgnorePattern(path) is { } match
-            ? $"the pattern `{match.Pattern.Truncate()}` at `{match.Position}`"
-            : null;
-    }
+    public Protection? FindProtection(string path) => GitProtection.Find(path, git);
 
-    public bool IgnoresBundle(Topology topology) =>
-        FindIgnorePattern(Path.Join(output, topology.Name, Manifest.FileName)) is not null;
+    public string? FindExposed(Topology topology, IEnumerable<string> paths, Protection origin)
+    {
+        var bundle = LinkPolicy.NameOf(Path.Join(output, topology.Name));
+        if (git.FindRepository(bundle) is not { } repository)
+            return paths.FirstOrDefault();
+        var tracked = repository.ListTracked(bundle).Select(entry => entry.Path).ToHashSet();
+        return paths.FirstOrDefault(path =>
+        {
+            var relative = repository.Relative(Path.Join(bundle, path));
+            return GitProtection.Find(repository, relative, tracked.Contains)?.Covers(origin) is not true;
+        });
+    }
 
     public IEnumerable<(int Index, int Length, string Name)> FindClusterSecrets(Topology topology, string text)
     {

@@ -134,6 +134,39 @@ public sealed class AnsibleVersionTests : IDisposable
         Assert.DoesNotContain("unused-suppression", Launch("lint", "prod.yml").Out);
     }
 
+    [ConditionalTheory("ansible-inventory", "git")]
+    [InlineData(".gitignore", "")]
+    [InlineData(".gitattributes", " filter=git-crypt")]
+    public void a_variable_that_git_protects_is_exported_only_to_a_protected_file(string file, string attribute)
+    {
+        Assert.Equal(0, Execute("git", "init", "-q").ExitCode);
+        _scratch.Write("group_vars/all.yml", "motto: carpe-diem");
+        _scratch.Write(file, $"all.yml{attribute}\n");
+        WriteInventory("hosts_from: { file: hosts.json, group: consul_servers, vars: [motto] }");
+
+        Assert.Matches("error encrypted-variable: .* group_vars/all.yml.* `motto`", Launch("prepare", "prod.yml").Out);
+        Assert.False(File.Exists(_scratch["hosts.json"]));
+
+        _scratch.Write(file, $"all.yml{attribute}\nhosts.json{attribute}\noutput/**{attribute}\n");
+        Assert.Equal(0, Launch("prepare", "prod.yml").ExitCode);
+
+        // The export remembers the origin.
+        _scratch.Write(file, "");
+        Assert.Contains("error encrypted-variable", Launch("lint", "prod.yml").Out);
+    }
+
+    [ConditionalFact("ansible-inventory", "git")]
+    public void an_address_may_come_from_an_ignored_file()
+    {
+        Assert.Equal(0, Execute("git", "init", "-q").ExitCode);
+        _scratch.Write("host_vars/s1.yml", "{ lan: 192.0.2.1, ansible_host: '{{ lan }}' }");
+        _scratch.Write(".gitignore", "host_vars\n");
+        WriteInventory("hosts_from: { file: hosts.json, group: consul_servers }");
+
+        var ran = Launch("prepare", "prod.yml");
+        Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
+    }
+
     [ConditionalFact(Playbook)]
     public void a_rejected_key_suggests_ssh_add_and_does_not_blame_a_tested_ansible()
     {

@@ -118,6 +118,84 @@ public sealed class SecretLeakTests : SecretsFixture
         Assert.Equal(0, Build().ExitCode);
     }
 
+    [ConditionalTheory("git")]
+    [InlineData("/login\n*.json\n", "", 1)]
+    [InlineData("/login\n**/etc/app/credential\n", "", 0)]
+    [InlineData("/login\n**/web1/rootfs/etc/app/credential\n", "", 1)]
+    [InlineData("/login\n", "output/** filter=git-crypt\n", 1)]
+    [InlineData("", "login filter=git-crypt\n", 1)]
+    [InlineData("", "login filter=git-crypt\ncredential filter=git-crypt\n", 0)]
+    [InlineData("", "login filter=git-crypt-ops\ncredential filter=git-crypt\n", 1)]
+    [InlineData("/output\n", "login filter=git-crypt\n", 0)]
+    public void a_protected_file_reaches_only_files_that_are_protected_too(string ignored, string filters, int exitCode)
+    {
+        Git("init", "-q");
+        Scratch.Write(".gitignore", ignored);
+        Scratch.Write(".gitattributes", filters);
+        Scratch.Write("prod.yml", Secured + "files: { own: { source: login, dest: /etc/app/credential } }");
+        // The second has the form of a secret, which must not matter.
+        foreach (var text in (string[])["Zebra9911xq\n", "password = Zebra9911xq\n"])
+        {
+            Scratch.Write("login", text);
+            var build = Build();
+            Assert.True(build.ExitCode == exitCode, build.Out + build.Error);
+            Assert.Equal(exitCode, Regex.Count(build.Out, "error secret-in-bundle: .*login.*, but its content"));
+        }
+    }
+
+    [ConditionalTheory("git")]
+    [InlineData("kv: { shop/login: { file: private.yml } }", "anything", "/output/prod/cluster")]
+    [InlineData("extends: private.yml", "agent: { log_level: debug }", "/output")]
+    [InlineData(
+        "hosts_from: { file: private.yml, vars: [pin] }\nagent: { node_meta: { a: '${vars.pin}' } }\nvars: { pin: x }",
+        """{ "web9": { "address": "10.0.1.9", "pin": "zebra-stripes" } }""",
+        "/output/prod/hosts/dc1/web9"
+    )]
+    public void each_way_from_an_ignored_file_into_the_bundle_is_checked(string keys, string text, string destination)
+    {
+        var clients = keys.Contains("hosts_from", StringComparison.Ordinal) ? "clients: { hosts_from: {} }," : "";
+        const string Servers = "servers: { hosts: { s1: { address: 10.0.0.1 } } }";
+        var datacenters = $"datacenters: {{ dc1: {{ {clients} {Servers} }} }}";
+        Git("init", "-q");
+        Scratch.Write("private.yml", text);
+        Scratch.Write("prod.yml", $"consul: {{ version: 2.1.1 }}\nacl: false\n{keys}\n{datacenters}");
+
+        Scratch.Write(".gitignore", "/private.yml\n");
+        Says("Git ignores", Build().Out);
+
+        Scratch.Write(".gitignore", $"/private.yml\n{destination}\n");
+        Assert.Equal(0, Build().ExitCode);
+    }
+
+    [ConditionalFact("git")]
+    public void a_file_of_a_filter_builds_if_it_is_no_secret()
+    {
+        const string Files = "files: { own: { source: motd, dest: /etc/motd } }";
+        Git("init", "-q");
+        Scratch.Write("motd", "Welcome\n");
+        Scratch.Write(".gitattributes", "motd filter=keywords\n");
+        Scratch.Write("prod.yml", Secured + Files);
+        Assert.Equal(0, Build().ExitCode);
+
+        Scratch.Write(".gitattributes", "motd filter=git-crypt\n");
+        Scratch.Write("prod.yml", Secured + "# consulgen:ignore secret-in-bundle it is public\n" + Files);
+        Assert.Equal(0, Build().ExitCode);
+    }
+
+    [Theory]
+    [InlineData("$ANSIBLE_VAULT;1.1;AES256\n3132\n", "Ansible Vault has encrypted it")]
+    [InlineData("\ufeff$ANSIBLE_VAULT;1.2;AES256;prod\r\n3132\r\n", "Ansible Vault has encrypted it")]
+    [InlineData("\0GITCRYPT\0abc", "git-crypt unlock")]
+    public void no_host_gets_ciphertext(string text, string expected)
+    {
+        File.WriteAllText(Scratch["rclone.conf"], text);
+        Scratch.Write("prod.yml", Secured + "files: { own: { source: rclone.conf, dest: /etc/rclone.conf } }");
+
+        var build = Build();
+        Assert.Equal(1, build.ExitCode);
+        Says(expected, build.Out);
+    }
+
     [ConditionalFact("git")]
     public void a_copy_of_an_export_fails_the_check_without_the_secrets()
     {

@@ -111,20 +111,15 @@ internal sealed class GitRepository : IDisposable
         return matches;
     }
 
-    /// <summary>
-    /// Like <see cref="FindIgnored"/>, for one path and only for a <c>.gitignore</c> of the work tree. Other patterns
-    /// differ from clone to clone.
-    /// </summary>
-    public IgnoreMatch? FindSharedIgnorePattern(string path)
+    /// <summary>Like <see cref="FindIgnored"/>, for one path, and also if Git tracks it.</summary>
+    /// <param name="relative">From the root.</param>
+    public IgnoreMatch? FindIgnorePattern(string relative)
     {
-        var relative = Relative(path);
         var (file, line, pattern, _) = _ignores.Ask($"./{relative}\0", answer =>
             (answer.ReadField('\0'), answer.ReadField('\0'), answer.ReadField('\0'), answer.ReadField('\0'))
         );
         var isShared = Path.GetFileName(file) == ".gitignore" && !Path.IsPathRooted(file);
-        return isShared && !pattern.StartsWith('!') && !ListTracked(path).Any()
-            ? new IgnoreMatch(relative, pattern, $"{file}:{line}")
-            : null;
+        return pattern is "" or ['!', ..] ? null : new(relative, pattern, $"{file}:{line}") { IsShared = isShared };
     }
 
     /// <summary>The text files of the index that match an extended regular expression, with their content.</summary>
@@ -267,4 +262,8 @@ internal sealed record GitObject(string Hash, long Size);
 /// <summary>A path that Git ignores.</summary>
 /// <param name="Path">From the root of the repository.</param>
 /// <param name="Position">The pattern's file and line.</param>
-internal sealed record IgnoreMatch(string Path, string Pattern, string Position);
+internal sealed record IgnoreMatch(string Path, string Pattern, string Position)
+{
+    /// <summary>Whether the pattern is in a <c>.gitignore</c> of the work tree. Others differ between clones.</summary>
+    public bool IsShared { get; init; }
+}

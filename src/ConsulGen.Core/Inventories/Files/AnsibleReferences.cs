@@ -8,7 +8,8 @@ namespace ConsulGen.Core.Inventories;
 /// Reads the variables of one host, and replaces Jinja's plain references in them: <c>{{ NAME }}</c> and
 /// <c>{{ NAME.KEY }}</c>. Ansible renders these only when a play runs, so its export has them as they are written.
 /// </summary>
-internal sealed partial class AnsibleReferences(HostList list, Entry host)
+/// <param name="isAddress">Whether it reads an address, which may come from a protected file.</param>
+internal sealed partial class AnsibleReferences(HostList list, Entry host, bool isAddress = false)
 {
     private const int MaxDepth = 16;
 
@@ -68,7 +69,7 @@ internal sealed partial class AnsibleReferences(HostList list, Entry host)
         var keys = name.Split('.');
         for (var i = 1; i <= keys.Length; i++)
         {
-            if (list.Variable(host.Value, string.Join('.', keys[..i])) is not { } value)
+            if (list.Variable(host.Value, string.Join('.', keys[..i]), isAddress) is not { } value)
                 break;
             if (i < keys.Length && list.DescribeUnknown(value) is null)
                 continue;

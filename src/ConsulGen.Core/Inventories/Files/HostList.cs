@@ -53,7 +53,7 @@ internal sealed partial class HostList
     /// <summary>Whether it has more than <see cref="Limits.HostListValues"/>. It isn't read then.</summary>
     public bool IsTooLarge { get; }
 
-    /// <summary>Records each encrypted variable that <see cref="Variable"/> reads.</summary>
+    /// <summary>Records each variable that <see cref="Variable"/> reads.</summary>
     public EncryptedVariables Encrypted { get; }
 
     /// <summary>The groups, if this is an export of Ansible.</summary>
@@ -156,11 +156,12 @@ internal sealed partial class HostList
     /// <summary>A host's variable, such as <c>placement.availability_zone</c>. Null if it has none.</summary>
     /// <remarks>If only Ansible knows a part of the path, it returns that part. See <see cref="DescribeUnknown"/>.
     /// </remarks>
-    public Value? Variable(Value host, string path)
+    /// <param name="isAddress">Whether it is part of an address, which may come from a protected file.</param>
+    public Value? Variable(Value host, string path, bool isAddress = false)
     {
         var value = FindVariable(host, path);
-        if (value is not null)
-            Encrypted.NoteRead(path);
+        if (value is not null && !isAddress)
+            Encrypted.NoteRead(path, value);
         return value;
     }
 

@@ -63,6 +63,16 @@ public sealed class HostsFrom
     /// <summary>The paths of the files that an export of <c>deploy.ansible_inventory</c> writes.</summary>
     internal SortedSet<string> ExportPaths { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The variables that were read from protected files.</summary>
+    /// <param name="findProtection">Asks Git about a list. That of an export says nothing about its values.</param>
+    internal IEnumerable<ProtectedValue> ListProtected(Func<string, Protection?> findProtection) =>
+        from list in _selections
+        let name = list.Value[0].Options["file"]!
+        let path = ReferencedFiles.Resolve(name.Text, name.Span)
+        let protection = ExportPaths.Contains(path) ? null : findProtection(path)
+        from variable in list.Key.Encrypted.List(list.Value, path, protection)
+        select variable;
+
     /// <returns>Null if a file can't be read.</returns>
     internal YamlMapping? Expand(YamlMapping root, FindingBag findings)
     {
@@ -100,7 +110,6 @@ public sealed class HostsFrom
     /// <summary>Reports the problems with all that was read from one file.</summary>
     private void ReportReads(HostList list, List<(SourceSpan At, HostsFromOptions Options)> selections)
     {
-        list.Encrypted.Report(selections, _findings);
         if (list.HiddenVariable is { } variable)
             _findings.Add(
                 Rule,
@@ -449,7 +458,7 @@ public sealed class HostsFrom
         // name takes its place.
         YamlScalar Check(string what, string variable, Value? found, Func<string, bool> isValid)
         {
-            var references = new AnsibleReferences(list, host);
+            var references = new AnsibleReferences(list, host, isAddress: what == "address");
             var (value, problem) = references.Peek(variable, found);
             if (value is ScalarValue { Kind: not (ScalarKind.Boolean or ScalarKind.Null) } own && isValid(own.Spelling))
                 return new YamlScalar(references.Use(own), own.Spelling, plain: false);

@@ -34,6 +34,10 @@ public sealed partial class InventoryDocument(ReferencedFiles files, FindingBag 
     /// <inheritdoc cref="HostsFrom.ExportPaths"/>
     public IEnumerable<string> AnsibleExports => _hostsFrom.ExportPaths;
 
+    /// <inheritdoc cref="HostsFrom.ListProtected"/>
+    public IEnumerable<ProtectedValue> ListProtectedVariables(Func<string, Protection?> findProtection) =>
+        _hostsFrom.ListProtected(findProtection);
+
     /// <summary>Parses the files, and merges them with their bases and lists of hosts. Mistakes are findings.</summary>
     /// <param name="sources">One file, or the files of a directory in the order of their names.</param>
     /// <returns>Null if a file can't be read, which the findings explain.</returns>

@@ -11,7 +11,8 @@ public delegate FileResult FileReader(string path, string? directory);
 /// <summary>The text of a file that an inventory names, or the reason why it can't be read.</summary>
 /// <param name="Text">Null if the file can't be read.</param>
 /// <param name="Problem">The reason, as a sentence.</param>
-public sealed record FileResult(SourceText? Text, string Problem = "");
+/// <param name="Help">Null for the usual advice.</param>
+public sealed record FileResult(SourceText? Text, string Problem = "", string? Help = null);
 
 /// <summary>Returns the output of <c>ansible-inventory --list</c>.</summary>
 public delegate string AnsibleExporter(AnsibleInput input);
@@ -89,6 +90,7 @@ public sealed class ReferencedFiles(FileReader? read)
         var result = problem is not null || read is null
             ? new FileResult(null, problem ?? "Only the command line reads files.")
             : _results.GetOrAdd(key, _ => read(key.Path, directory));
+        help = result.Help ?? help;
         if (result.Text is null)
             findings.Add(rule, span, $"The file `{name.Truncate()}` can't be read. {result.Problem}", help);
         else

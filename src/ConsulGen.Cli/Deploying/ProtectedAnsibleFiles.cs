@@ -5,12 +5,12 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Cli;
 
 /// <summary>
-/// The files of an Ansible inventory that Ansible Vault has encrypted as a whole. Ansible's export doesn't tell which
-/// variables come from them.
+/// The files of an Ansible inventory that Git ignores, or that a filter of Git or Ansible Vault encrypts as a whole.
+/// Ansible's export doesn't tell which variables come from them.
 /// </summary>
-internal static partial class AnsibleVaultFiles
+internal static partial class ProtectedAnsibleFiles
 {
-    /// <summary>Returns the export with the list that <see cref="EncryptedVariables"/> reads.</summary>
+    /// <summary>Returns the export with the lists that <see cref="EncryptedVariables"/> reads.</summary>
     /// <param name="passwordFile">Null for Ansible's own setting.</param>
     /// <exception cref="DeployException">A file can't be decrypted.</exception>
     public static string MarkVariables(string export, AnsibleInput input, string? passwordFile, CliContext context)
@@ -18,7 +18,9 @@ internal static partial class AnsibleVaultFiles
         var homes = AnsibleSources.ListHomes(input).ToList();
         var variables = homes.SelectMany(_ => AnsibleSources.VariableDirectories, LocalPath.Join);
         var paths = variables.Concat(input.Sources.Select(UserPath.ExpandHome));
-        var files = paths.SelectMany(ListFiles).Distinct().Where(IsEncrypted).ToList();
+        var files = paths.SelectMany(ListFiles).Distinct().Where(IsReadByAnsible).ToList();
+        var protections = files.ToDictionary(file => file, file => FindProtection(file, context.Git));
+        files.RemoveAll(file => protections[file] is null);
         if (files.Count == 0)
             return export;
 
@@ -26,16 +28,40 @@ internal static partial class AnsibleVaultFiles
         var owners = ListGroupsAndHosts(root);
         // Ansible reads no variables of a group or host that the inventory lacks. They can have another password.
         files.RemoveAll(file => FindOwner(homes, file) is { } owner && !IsAmong(owner, owners));
-        var vault = VaultPasswords.FindVault(passwordFile, context);
+        var encrypted = files.FindAll(file => protections[file]!.Kind == ProtectionKind.Vault);
         var names = new SortedSet<string>(StringComparer.Ordinal);
-        foreach (var (file, text) in files.Zip(Decrypt(files, vault)))
+        foreach (var (file, text) in encrypted.Zip(Decrypt(encrypted, passwordFile, context)))
             names.UnionWith(ListNames(text, isVariableFile: FindOwner(homes, file) is not null));
         root["_meta"]?[EncryptedVariables.Key] = new JsonArray([.. names.Select(name => (JsonNode)name)]);
+
+        // An ignored file has the strictest protection, so it names the origin of a variable that several files have.
+        var origins = new SortedDictionary<string, JsonNode?>(StringComparer.Ordinal);
+        foreach (var file in files.Except(encrypted).Order(StringComparer.Ordinal).OrderBy(f => protections[f]!.Kind))
+        {
+            var path = LocalPath.GetRelativePath(homes[0], file);
+            foreach (var name in ListNames(File.ReadAllText(file), isVariableFile: FindOwner(homes, file) is not null))
+                origins.TryAdd(name, EncryptedVariables.FormatOrigin(name, protections[file]!, path));
+        }
+
+        root["_meta"]?[EncryptedVariables.GitKey] = new JsonArray([.. origins.Values]);
         return root.ToJsonString(new JsonSerializerOptions { WriteIndented = true, MaxDepth = 1000 });
     }
 
-    private static string[] Decrypt(List<string> files, AnsibleVault? vault)
+    /// <remarks>The export records the answer, so a pattern counts even if other clones lack it.</remarks>
+    private static Protection? FindProtection(string file, GitSession git) =>
+        IsEncrypted(file) ? new(ProtectionKind.Vault) : GitProtection.Find(file, git, countsLocalPatterns: true);
+
+    /// <summary>Ansible skips backups, which Git often ignores (INVENTORY_IGNORE_EXTS).</summary>
+    private static bool IsReadByAnsible(string file) =>
+        DiskEntry.Read(LinkPolicy.NameOf(file)) is { Kind: EntryKind.File, Length: > 0 }
+        && !file.EndsWith('~')
+        && Path.GetExtension(file) is not (".bak" or ".orig" or ".swp" or ".retry" or ".pyc" or ".md" or ".rst");
+
+    private static string[] Decrypt(List<string> files, string? passwordFile, CliContext context)
     {
+        if (files.Count == 0)
+            return [];
+        var vault = VaultPasswords.FindVault(passwordFile, context);
         try
         {
             return AnsibleVault.DecryptAll(vault, files.ConvertAll(file => (file, TextFile.Read(file))));
@@ -96,8 +122,6 @@ internal static partial class AnsibleVaultFiles
 
     private static bool IsEncrypted(string file)
     {
-        if (DiskEntry.Read(LinkPolicy.NameOf(file)) is not { Kind: EntryKind.File, Length: > 0 })
-            return false;
         using var reader = new StreamReader(file);
         var start = new char[32];
         return AnsibleVault.IsEncrypted(new string(start, 0, reader.ReadBlock(start)));

@@ -1,0 +1,54 @@
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Compiler;
+
+/// <summary>Lists what an inventory reads from files that the team protects.</summary>
+internal static partial class ProtectedValues
+{
+    /// <param name="origins">Null if nobody can ask Git. Only an export's own marks count then.</param>
+    public static ImmutableArray<ProtectedValue> List(
+        InventoryFiles input,
+        InventoryDocument document,
+        ReferencedFiles files,
+        ISecretOrigins? origins
+    )
+    {
+        var values = document.ListProtectedVariables(path => origins?.FindProtection(path)).ToList();
+        if (origins is null)
+            return [.. values];
+        var lists = document.HostLists.Select(list => list.Location).ToHashSet();
+        foreach (var (file, name) in files.Names.Where(file => !lists.Contains(file.Key.Location)))
+            if (origins.FindProtection(file.Location) is { } protection)
+                values.Add(FromFile(file, name, protection, isInventory: document.Bases.Contains(file)));
+
+        var own = input.Sources.ToDictionary(file => file, file => origins.FindProtection(file.Location));
+        // An inventory that Git ignores as a whole is only a trial.
+        if (own.Values.All(protection => protection?.Kind == ProtectionKind.Ignored))
+            return [.. values];
+        foreach (var (file, protection) in own)
+            if (protection is not null && document.Trees.GetValueOrDefault(file)?.Entries is [var first, ..])
+                values.Add(FromFile(file, first.Key.Span, protection, isInventory: true));
+        return [.. values];
+    }
+
+    /// <param name="isInventory">Whether it has settings, which can reach each file in any form.</param>
+    private static ProtectedValue FromFile(SourceText file, SourceSpan name, Protection protection, bool isInventory)
+    {
+        var help = protection.Kind == ProtectionKind.Ignored
+            ? "If it has a secret, put it on the host with your own tools. Otherwise, add it with `git add --force`, "
+                + "because a fresh clone needs it too."
+            : "Put its secrets on the host with your own tools, or give the generated files the same filter in "
+                + $"`.gitattributes`. {SecretInBundle.FalseAlarm}";
+        // A condition can leave out any line of a template.
+        var texts = LiquidTag().IsMatch(file.Text) ? LiquidTag().Replace(file.Text, "\n").Split('\n') : [file.Text];
+        return new(protection, SecretInBundle.Rule, name, $"{protection.Describe(file.Path)}, but its content", help)
+        {
+            Location = file.Location,
+            Traces = isInventory ? [] : [.. texts.Select(ProtectedValue.FindTrace).Where(trace => trace != "")],
+        };
+    }
+
+    [GeneratedRegex(@"\{\{[^{}]{0,500}\}\}|\{%[^{}]{0,500}%\}")]
+    private static partial Regex LiquidTag();
+}
