@@ -18,7 +18,7 @@ internal abstract class LintCheck(string name) : AuditCheck(name)
     protected List<(string Message, string Help)> Lint(Topology topology)
     {
         var findings = new List<(string, string)>();
-        _rule.Check(topology, (_, message, help, _, _, _, _, _, fileHelp, _) =>
+        _rule.Check(topology, (_, message, help, _, _, _, _, _, fileHelp, _, _) =>
             findings.Add((message, AgentFileFindings.ChooseHelp(help, fileHelp)!))
         );
         return findings;

@@ -17,20 +17,22 @@ internal static class FindingDisplay
             var isInBase = inventory.Bases.Contains(finding.Span.Source!);
             if (isInBase && inventory.LintSettings.Rules[finding.Rule].ReportsUnused)
                 continue;
-            // Never fix a list of hosts: its text is masked, and another program writes it.
-            var canFix = finding.Fix is { } fix
-                && inventory.YamlFiles.Contains(fix.Span.Source!)
-                && (finding.Rule == PastedCharacters.Rule || CanReplace(fix));
-            yield return HideSecrets(finding, secrets) with { Fix = canFix ? finding.Fix : null };
+            yield return HideSecrets(finding, secrets).Change(one => CanFix(one) ? one : one with { Fix = null });
         }
+
+        // Never fix a list of hosts: its text is masked, and another program writes it.
+        bool CanFix(Finding finding) =>
+            finding.Fix is { } fix
+            && inventory.YamlFiles.Contains(fix.Span.Source!)
+            && (finding.Rule == PastedCharacters.Rule || CanReplace(fix));
 
         bool CanReplace(Fix fix) => !inventory.IsInAnchor(fix.Span) && !secrets.MayContainSecret(fix.Span, fix.Text);
     }
 
     public static Finding HideSecrets(Finding finding, SecretFinder secrets) =>
-        finding with
+        finding.Change(one => one with
         {
-            Message = secrets.Hide(finding.Message),
-            Help = finding.Help is null ? null : secrets.Hide(finding.Help),
-        };
+            Message = secrets.Hide(one.Message),
+            Help = one.Help is null ? null : secrets.Hide(one.Help),
+        });
 }

@@ -172,10 +172,10 @@ public sealed class Suppressions
         return suppressions;
     }
 
-    /// <summary>Whether a comment hides the finding. The comment counts as used then.</summary>
-    public bool Hides(Finding finding)
+    /// <summary>Whether a comment hides this fact of a rule. The comment counts as used then.</summary>
+    public bool Hides(string rule, Fact fact)
     {
-        if (!_comments.TryGetValue((finding.Span.Source, finding.Span.Line, finding.Rule), out var comment))
+        if (!_comments.TryGetValue((fact.Span.Source, fact.Span.Line, rule), out var comment))
             return false;
         _used.Add(comment);
         return true;

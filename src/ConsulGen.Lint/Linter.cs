@@ -42,22 +42,18 @@ public static class Linter
             findings.Add(bag);
 
         LintRule.Report ReportOf(int i) =>
-            (span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, fileHelp, call) =>
+            (span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, fileHelp, condition, hosts) =>
             {
-                if (mayBeNew)
-                    found[i].Add(NewerConsul.CreateWarning(span));
-                else
-                    found[i].Add(
-                        new Finding(rules[i].Name, Severity.Error, span, message, help)
-                        {
-                            Fix = fix,
-                            FileHelp = fileHelp,
-                            IsAlwaysOn = isAlwaysOn,
-                            Subject = objects is null ? Subject.None : new Subject { Objects = [.. objects] },
-                            Condition = call,
-                            Cause = cause,
-                        }
-                    );
+                var finding = new Finding(rules[i].Name, Severity.Error, span, message, help)
+                {
+                    Fix = fix,
+                    FileHelp = fileHelp,
+                    IsAlwaysOn = isAlwaysOn,
+                    Subject = objects is null ? Subject.None : new Subject { Objects = [.. objects] },
+                    Condition = condition,
+                    Cause = cause,
+                };
+                found[i].Add(mayBeNew ? NewerConsul.CreateWarning(span) : hosts?.AddTo(finding) ?? finding);
             };
 
         void CheckDeclaredKeys() =>
@@ -93,14 +89,15 @@ public static class Linter
         // A missing value, or one of the wrong type, also fails the checks of its content, but is only one mistake.
         var unusable = findings.Findings.Where(f => UnusableValueRules.Contains(f.Rule)).Select(ValueOf).ToHashSet();
         var shown = findings
-            .Findings.Where(IsShown)
+            .Findings.Select(finding => finding.KeepFacts(fact => !suppressions.Hides(finding.Rule, fact)))
+            .OfType<Finding>()
+            .Where(IsShown)
             .Where(f => UnusableValueRules.Contains(f.Rule) || !unusable.Contains(ValueOf(f)))
             .Select(f => f with { Severity = settings.SeverityOf(settings.Rules[f.Rule]) ?? f.Severity })
             .ToList();
         if (isComplete)
             shown.AddRange(FindUnusedSuppressions(settings, suppressions));
-        var combined = shown.GroupBy(finding => finding.Identity).SelectMany(Merge);
-        var limited = combined.GroupBy(f => (f.Rule, f.Span)).SelectMany(LimitPerPosition);
+        var limited = Merge(shown).GroupBy(f => (f.Rule, f.Span)).SelectMany(LimitPerPosition);
         ImmutableArray<Finding> sorted =
         [
             .. limited
@@ -112,8 +109,7 @@ public static class Linter
         return fits ? sorted : Limit(sorted, findings.FirstOmitted);
 
         bool IsShown(Finding finding) =>
-            !suppressions.Hides(finding)
-            && !settings.Ignores(finding.Rule)
+            !settings.Ignores(finding.Rule)
             && (finding.IsAlwaysOn || settings.SeverityOf(settings.Rules[finding.Rule]) is not null);
 
         // A placeholder can have another value on each host.
@@ -144,17 +140,18 @@ public static class Linter
     )
     {
         var suppressed = new List<Finding>();
-        foreach (var finding in findings.Findings.DistinctBy(f => (f.Rule, f.Span)))
+        foreach (var finding in findings.Findings)
         {
             var rule = settings.Rules[finding.Rule];
             var profile = finding.IsAlwaysOn ? Profile.Production : settings.Profile;
             if (ProfileCatalog.SeverityOf(rule, profile) is not { } original || original < Severity.Warning)
                 continue;
-            if (suppressions.Hides(finding) || settings.Ignores(rule.Name) || settings.SeverityOf(rule) < original)
-                suppressed.Add(finding with { Severity = original });
+            var isLowered = settings.Ignores(rule.Name) || settings.SeverityOf(rule) < original;
+            if (finding.KeepFacts(fact => suppressions.Hides(rule.Name, fact) || isLowered) is { } hidden)
+                suppressed.Add(hidden with { Severity = original });
         }
 
-        return [.. suppressed];
+        return [.. Merge(suppressed)];
     }
 
     private static bool ReportsList(string rule) => RuleCatalog.All.GetValueOrDefault(rule) is { ReportsList: true };
@@ -184,22 +181,27 @@ public static class Linter
     }
 
     /// <summary>
-    /// Merges the findings with one identity. If the rule names no cause, they can be about different things, such as
-    /// two missing keys, so only exact repeats are merged.
+    /// Merges what hosts that share a line repeat. If they have their own values for a placeholder there, each is a
+    /// fact. Findings without a cause can be about different things, such as two missing keys, so of those it drops
+    /// only verbatim repeats.
     /// </summary>
-    private static IEnumerable<Finding> Merge(IGrouping<FindingIdentity, Finding> same) =>
-        same.Key.Cause is null ? same.GroupBy(finding => finding.Message).Select(Combine) : [Combine(same)];
+    private static IEnumerable<Finding> Merge(IEnumerable<Finding> findings) =>
+        from finding in findings
+        group finding by (finding.Identity, Sentence: finding.Cause is null ? finding.Message : null) into same
+        select same.All(f => f.Span.Via?.Host is null || f.Summarize is not null)
+            ? Combine([.. same])
+            : Finding.Combine(same, f => new Fact(f.Span, f.Span.Via?.Host), Combine);
 
     /// <summary>
-    /// Combines the findings of hosts that share a value. It keeps the fix only if all have the same. If the value is
-    /// that of a placeholder, the help says where it comes from.
+    /// The first finding stands for all. It keeps the fix only if all have the same. If the value is that of a
+    /// placeholder, the help says where it comes from.
     /// </summary>
-    private static Finding Combine(IEnumerable<Finding> equal)
+    private static Finding Combine(List<Finding> equal)
     {
-        var first = equal.First();
-        if (ValueSource.Describe([.. equal.Select(finding => finding.Span)]) is { } source)
+        var first = equal[0];
+        if (ValueSource.Describe(equal.ConvertAll(finding => finding.Span)) is { } source)
             first = first with { Help = $"{first.Help} {source}".TrimStart() };
-        return equal.All(f => f.Fix == first.Fix) ? first : first with { Fix = null };
+        return equal.TrueForAll(f => f.Fix == first.Fix) ? first : first with { Fix = null };
     }
 
     private static IEnumerable<Finding> LimitPerPosition(IGrouping<(string Rule, SourceSpan Span), Finding> place)

@@ -25,15 +25,16 @@ internal static class NewWarnings
         warnings.RemoveAll(warning => risks.Exists(risk => Repeats(warning, risk)));
         // The plan lists these as not checked.
         warnings.RemoveAll(warning => warning.Rule == NewerConsul.Rule);
-        var unseen = findings.FindNew(warnings.Where(warning => !IsKnownBug(warning))).ToHashSet();
         var spread = ListSpreadLines(change);
         var added = ImmutableArray.CreateBuilder<Finding>();
         foreach (var warning in warnings)
         {
             if (IsKnownBug(warning))
                 added.AddRange(ListNewBugs(warning, old?.Topology, next.Topology, risks));
-            else if (unseen.Contains(warning) || spread.Contains(warning.Span))
+            else if (spread.Contains(warning.Span))
                 added.Add(warning);
+            else if (findings.FindNew(warning) is { } unseen)
+                added.Add(unseen);
         }
 
         return added.ToImmutable();

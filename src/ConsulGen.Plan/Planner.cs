@@ -179,7 +179,7 @@ public static class Planner
     private sealed class RiskWriter(ValueText text, ReplacedLists replaced, LintSettings lint)
     {
         public RiskRule.Report ReportTo(List<Risk> risks, RiskRule rule) =>
-            (level, span, message, help, hosts, issue, users, headline, objects, datacenter, call) =>
+            (level, span, message, help, hosts, issue, users, headline, objects, datacenter) =>
             {
                 ImmutableArray<NamedObject> named = [.. (objects ?? []).Distinct()];
                 if (replaced.FindHelp(span, named) is { } plus)
@@ -192,7 +192,6 @@ public static class Planner
                         Issue = issue,
                         Objects = named,
                         Datacenter = datacenter,
-                        Condition = call,
                         Headline = headline is null ? null : text.Format(headline),
                         Users = [.. (users ?? []).Distinct().Select(u => u with { Name = text.Format(u.Name) })],
                     }

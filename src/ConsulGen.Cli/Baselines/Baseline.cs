@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>
@@ -5,7 +7,10 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal sealed class Baseline
 {
-    public const int OwnFormat = 3;
+    public const int OwnFormat = 4;
+
+    /// <summary>Its entries have no subject, and each stands for a whole finding.</summary>
+    private const int FormatWithKeys = 3;
 
     /// <summary>The oldest format. <see cref="MessageMatcher"/> explains its entries.</summary>
     private const int FormatWithMessages = 2;
@@ -59,7 +64,10 @@ internal sealed class Baseline
     /// </summary>
     public (IReadOnlyList<Compilation> Compilations, long Gone) Apply(IReadOnlyList<Compilation> compilations)
     {
-        var left = _counts.ToDictionary(StringComparer.Ordinal);
+        // An entry for the limit of findings would hide that a report is incomplete.
+        var left = _counts
+            .Where(entry => !entry.Key.Contains($": {Limits.Rule}: ", StringComparison.Ordinal))
+            .ToDictionary();
         var shown =
             _format == FormatWithMessages
                 ? new MessageMatcher(left, _keys).Apply(compilations)
@@ -67,18 +75,28 @@ internal sealed class Baseline
         return (shown, left.Values.Sum(count => (long)count));
 
         Compilation RemoveKnown(Compilation c) =>
-            c with
-            {
-                Findings = c.Findings.RemoveAll(finding => TryConsume(left, _keys.Identify(finding, c))),
-            };
+            c with { Findings = [.. c.Findings.Select(finding => KeepUnknown(finding, c)).OfType<Finding>()] };
+
+        Finding? KeepUnknown(Finding finding, Compilation c)
+        {
+            if (_format == FormatWithKeys)
+                return TryConsume(left, _keys.IdentifyByKey(finding, c)) ? null : finding;
+            var known = _keys.List(finding, c).Where(key => TryConsume(left, key)).ToHashSet();
+            return finding.KeepFacts(fact => !known.Contains(_keys.Identify(finding, fact, c)));
+        }
     }
 
-    /// <exception cref="InputException">The file cannot be written.</exception>
-    public static void Write(string path, IEnumerable<Compilation> compilations)
+    /// <exception cref="InputException">The file cannot be written, or a report is incomplete.</exception>
+    public static void Write(string path, IReadOnlyList<Compilation> compilations)
     {
+        if (compilations.SelectMany(c => c.Findings).Any(finding => finding.Rule == Limits.Rule))
+            throw new InputException(
+                $"There are more than {Limits.Count(Limits.Findings)} findings, so a baseline can't record all. Fix "
+                    + "the most frequent one first, or add its rule to `lint.ignore`. Nothing was written."
+            );
         var keys = new BaselineKeys(path);
         var counts = compilations
-            .SelectMany(c => c.Findings.Select(finding => keys.Identify(finding, c)))
+            .SelectMany(c => c.Findings.SelectMany(finding => keys.List(finding, c)))
             .CountBy(key => key)
             .OrderBy(count => count.Key, StringComparer.Ordinal);
         var findings = new JsonObject(counts.Select(c => KeyValuePair.Create(c.Key, (JsonNode?)c.Value)));

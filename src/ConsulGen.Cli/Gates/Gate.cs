@@ -130,9 +130,10 @@ internal sealed class Gate
         inventory = inventory?.FinishChecks();
         if (inventory is null || _baseline is null)
             return inventory;
-        var shown = _baseline.Apply([inventory]).Compilations[0].Findings.ToHashSet();
-        var findings = inventory.Findings.Where(f => f.Severity == Severity.Error || shown.Contains(f));
-        return inventory with { Findings = [.. findings] };
+        var errors = inventory.Findings.Where(finding => finding.Severity == Severity.Error).ToList();
+        var others = inventory with { Findings = inventory.Findings.RemoveRange(errors) };
+        var shown = errors.Concat(_baseline.Apply([others]).Compilations[0].Findings);
+        return inventory with { Findings = [.. shown.Order(Comparer<Finding>.Create(Finding.Compare))] };
     }
 
     private GateProblem? FindOutdated(InventoryChange change, Action<BundleFile> onFile)

@@ -19,7 +19,7 @@ public static class AgentFileFindings
             // are combined.
             from item in inFile.Index()
             group item.Item by (inFile.Key.Mistake, item.Index);
-        var first = mistakes.ToDictionary(same => same.First(), Combine);
+        var first = mistakes.ToDictionary(same => same.First(), Merge);
         return [.. findings.Where(first.ContainsKey).Select(f => first[f])];
 
         // Two files have the same mistake if it is at the same text, for agents of one datacenter and version.
@@ -28,8 +28,11 @@ public static class AgentFileFindings
             var text = finding.Span.Text.Trim('"');
             var host = owners[finding.Span.Path].FirstOrDefault();
             var place = $"{host?.Datacenter} {host?.Consul.Text("version")} {(ownValues.Contains(text) ? "" : text)}";
-            // A reader has no conditions, so only its exact repeats are combined.
-            return (finding.IdentifyAt(place), finding.Condition == 0 ? finding.Message : null);
+            // Each host's file can have its own copy of a finding about that host.
+            if (finding.Subject.Hosts.Length == 1)
+                finding = finding with { Subject = finding.Subject with { Hosts = [] } };
+            // Parsers don't set `Condition`, so compare their messages.
+            return (finding.IdentifyAt(place), RuleCatalog.All[finding.Rule] is LintRule ? null : finding.Message);
         }
     }
 
@@ -37,9 +40,15 @@ public static class AgentFileFindings
     public static string? ChooseHelp(string? help, string? fileHelp) =>
         fileHelp ?? help?.Replace("`agent.", "`", StringComparison.Ordinal);
 
-    private static Finding Combine(IEnumerable<Finding> equal)
+    /// <summary>A finding about several hosts is in no group with others, and keeps its facts.</summary>
+    private static Finding Merge(IEnumerable<Finding> equal) =>
+        equal.Skip(1).Any()
+            ? Finding.Combine(equal, finding => new Fact(finding.Span), Combine)
+            : equal.First().Change(finding => Combine([finding]));
+
+    private static Finding Combine(List<Finding> equal)
     {
-        var first = equal.First();
+        var first = equal[0];
         var others = equal.Skip(1).Select(f => f.Span.Path).ToList();
         var more = others.Count > 1 ? $" and {Quantity.Format(others.Count - 1, "other file")}" : "";
         return first with

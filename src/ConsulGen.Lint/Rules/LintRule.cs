@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -24,7 +23,8 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
     /// <param name="cause">Name it if the message has the agent's version, because hosts with several versions can
     /// share a line. See <see cref="Finding.Cause"/>.</param>
     /// <param name="fileHelp">For agents' own files, if the help needs an inventory.</param>
-    /// <param name="call">Tells the rule's conditions apart. Leave it out.</param>
+    /// <param name="condition">A name for it, if the rule reports several. See <see cref="Finding.Condition"/>.</param>
+    /// <param name="hosts">Only <see cref="HostReports"/> passes it.</param>
     public delegate void Report(
         SourceSpan span,
         string message,
@@ -35,7 +35,8 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
         IEnumerable<NamedObject>? objects = null,
         string? cause = null,
         string? fileHelp = null,
-        [CallerLineNumber] int call = 0
+        string? condition = null,
+        StatedFacts? hosts = null
     );
 
     /// <summary>
@@ -44,12 +45,11 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
     /// </summary>
     protected static Report OncePerPosition(Report report)
     {
-        var reported = new HashSet<SourceSpan>();
-        return (span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, fileHelp, call) =>
+        var reported = new HashSet<(SourceSpan Span, string? HostOfValue)>();
+        return (span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, fileHelp, condition, hosts) =>
         {
-            var isFirst = reported.Add(span);
-            if (isFirst)
-                report(span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, fileHelp, call);
+            if (reported.Add((span, span.Via?.Host)))
+                report(span, message, help, fix, mayBeNew, isAlwaysOn, objects, cause, fileHelp, condition, hosts);
         };
     }
 }

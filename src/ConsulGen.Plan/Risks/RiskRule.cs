@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -53,8 +52,7 @@ public abstract class RiskRule : DocumentedRule
         IEnumerable<ConsulUser>? users = null,
         string? headline = null,
         IEnumerable<NamedObject>? objects = null,
-        string? datacenter = null,
-        [CallerLineNumber] int call = 0
+        string? datacenter = null
     );
 }
 
@@ -64,8 +62,8 @@ internal abstract class DatacenterRisk : RiskRule
     public sealed override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
-            Check(datacenter, (severity, span, message, help, hosts, issue, users, headline, objects, _, call) =>
-                report(severity, span, message, help, hosts, issue, users, headline, objects, datacenter.Name, call)
+            Check(datacenter, (severity, span, message, help, hosts, issue, users, headline, objects, _) =>
+                report(severity, span, message, help, hosts, issue, users, headline, objects, datacenter.Name)
             );
     }
 
@@ -109,16 +107,12 @@ public sealed record Risk(
     /// <summary>Null if its rule doesn't check each datacenter on its own.</summary>
     public string? Datacenter { get; init; }
 
-    /// <summary>Which of its rule's conditions it reports. It is only valid within one run.</summary>
-    public int Condition { get; init; }
-
     public Finding ToFinding()
     {
         NamedObject[] place = Datacenter is null ? [] : [new(ObjectKind.Datacenter, Datacenter)];
         return new(Rule, Severity, Span, Message, Help)
         {
             Subject = new Subject { Hosts = Hosts, Objects = [.. place, .. Objects] },
-            Condition = Condition,
         };
     }
 

@@ -4,8 +4,9 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Plan;
 
 /// <summary>
-/// Settles which findings the old inventory has too, also if it suppresses them. Two findings are the same if they
-/// have one identity at the same keys. A finding stays the same if its key moves to another level, or if it is renamed.
+/// Settles which facts the old inventory has too, also if it suppresses them. A fact about a host is known if that host
+/// had it, or if a new host only inherits a line that had it. A fact about a line is known if the same keys had it,
+/// also if they have moved to another level, or were renamed.
 /// </summary>
 /// <param name="old">Null for a first start.</param>
 internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory next, TopologyChange change)
@@ -14,9 +15,8 @@ internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory nex
     private FindingSubjects? _oldSubjects;
     private bool? _renamesAgentKeys;
 
-    /// <summary>The keys in the new inventory whose values have changed for a host or the cluster.</summary>
-    private HashSet<string> ChangedKeys =>
-        field ??= [.. change.Differences.Select(difference => Join(_newSubjects.FindKeys(difference.Span)))];
+    /// <summary>The new inventory's facts that the old one lacks, for each rule that was asked for.</summary>
+    private readonly Dictionary<string, HashSet<FactId>> _added = [];
 
     /// <summary>The old name of each renamed service and app.</summary>
     private ILookup<string, string> OldNames =>
@@ -27,36 +27,60 @@ internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory nex
     private bool RenamesAgentKeys => _renamesAgentKeys ??= change.Agents.Any(a => a.Keys.Any(key => key.IsRename));
 
     /// <param name="findings">Some of the new inventory's visible or suppressed findings.</param>
-    public List<Finding> FindNew(IEnumerable<Finding> findings)
-    {
-        var asked = findings.ToList();
-        if (old is null || asked.Count == 0)
-            return asked;
-        var rules = asked.Select(finding => finding.Rule).ToHashSet();
-        var before = Locate(old, _oldSubjects ??= new(old), rules);
-        var after = Locate(next, _newSubjects, rules);
-        if (before.Count == 0)
-            return asked;
+    public IEnumerable<Finding> FindNew(IEnumerable<Finding> findings) => findings.Select(FindNew).OfType<Finding>();
 
-        RemovePairs(before, after, one => one.Finding.IdentifyAt(Join([.. one.Keys ?? [], one.Name])));
-        var candidates = before.ToLookup(one => one.Kind);
-        after.RemoveAll(one => HasMoved(one, candidates[one.Kind]));
+    /// <summary>The finding about only its new facts. Null if it has none.</summary>
+    public Finding? FindNew(Finding finding)
+    {
+        if (old is null)
+            return finding;
+        var added = _added.GetOrAdd(finding.Rule, rule => FindAdded(old, rule));
+        return finding.KeepFacts(fact => added.Contains(new(finding, fact)));
+    }
+
+    private HashSet<FactId> FindAdded(CompiledInventory earlier, string rule)
+    {
+        var before = Locate(earlier, _oldSubjects ??= new(earlier), rule);
+        var after = Locate(next, _newSubjects, rule);
+        var byHost = before
+            .SelectMany(one => one.Hosts, (one, host) => (Key: (one.Condition, host.BundlePath), Fact: one))
+            .ToLookup(pair => pair.Key, pair => pair.Fact);
+        var shared = before.Where(one => !one.IsOwn).DistinctBy(one => (one.Condition, one.Fact.Span)).ToList();
         // If no setting has changed, the author has only written the same inventory in another way.
-        if (after.Count > 0 && change.Differences.IsEmpty)
-            RemovePairs(before, after, one => one.Finding.Rule);
-        var added = after.Select(one => one.Finding.Identity).ToHashSet();
-        return asked.FindAll(finding => added.Contains(finding.Identity));
+        var isRewritten = before.Count > 0 && change.Differences.IsEmpty;
+        after.RemoveAll(one => one.Fact.Host is not null && one.Hosts.TrueForAll(host => IsKnown(one, host)));
+
+        RemovePairs(before, after, one => (one.Finding.IdentifyAt(Join([.. one.Keys ?? [], one.Name])), one.Fact.Host));
+        var candidates = before.ToLookup(one => one.Condition);
+        after.RemoveAll(one => one.Fact.Host is null && HasMoved(one, candidates[one.Condition]));
+        if (isRewritten)
+            RemovePairs(before, after, _ => rule);
+        return [.. after.Select(one => one.Id)];
+
+        bool IsKnown(Located fact, Host host) =>
+            change.Pairs.Hosts.Find(host) is { IsSuccession: true, Old: { } former }
+                ? byHost[(fact.Condition, former.BundlePath)].Any(one => HaveSameSetting(one, fact))
+                : !fact.IsOwn && shared.Exists(one => IsSameLine(one, fact));
     }
 
-    private static List<Located> Locate(Compilation inventory, FindingSubjects subjects, HashSet<string> rules)
+    private bool IsSameLine(Located before, Located after) =>
+        before.Condition == after.Condition && HaveSameSetting(before, after) && AreInOneDatacenter(before, after);
+
+    private static List<Located> Locate(Compilation inventory, FindingSubjects subjects, string rule)
     {
+        var shown = List(inventory.Findings).ToList();
         // A lowered finding is both visible and suppressed.
-        var hidden = inventory.Suppressed.ExceptBy(inventory.Findings.Select(f => f.Identity), f => f.Identity);
-        var findings = inventory.Findings.Concat(hidden).Where(finding => rules.Contains(finding.Rule));
-        return [.. findings.Select(finding => new Located(finding, subjects))];
+        var visible = shown.Select(one => one.Id).ToHashSet();
+        return [.. shown, .. List(inventory.Suppressed).Where(one => !visible.Contains(one.Id))];
+
+        IEnumerable<Located> List(IEnumerable<Finding> findings) =>
+            from finding in findings
+            where finding.Rule == rule
+            from fact in finding.Facts
+            select new Located(finding, fact, subjects);
     }
 
-    /// <summary>Each old finding stands for one new finding with an equal key.</summary>
+    /// <summary>Each old fact stands for one new fact with an equal key.</summary>
     private static void RemovePairs<TKey>(List<Located> before, List<Located> after, Func<Located, TKey> getKey)
         where TKey : notnull
     {
@@ -80,15 +104,8 @@ internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory nex
         // A group can grow, so an added host counts only if the finding has no other hosts.
         var pairs = finding.Hosts.Select(change.Pairs.Hosts.Find).Where(pair => pair.IsSuccession).ToList();
         var known = earlier.SelectMany(one => one.Hosts, (_, host) => host.BundlePath).ToHashSet();
-        if (pairs.Count == 0)
-            return false;
-        // A finding about several hosts stands at the first one. If that goes, it moves to a line that hasn't changed.
-        return pairs.TrueForAll(pair => known.Contains(pair.Old!.BundlePath)) || !IsChanged(finding);
+        return pairs.Count > 0 && pairs.TrueForAll(pair => known.Contains(pair.Old!.BundlePath));
     }
-
-    private bool IsChanged(Located finding) =>
-        finding.Keys is not { } keys
-        || Enumerable.Range(1, keys.Length).Any(length => ChangedKeys.Contains(Join(keys.Take(length))));
 
     private static string Join(IEnumerable<string>? keys) => string.Join('\n', keys ?? []);
 
@@ -124,33 +141,38 @@ internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory nex
         where T : class =>
         pairs.Where(pair => pair.IsSuccession).Select(pair => (getName(pair.Old!), getName(pair.New!))).Distinct();
 
-    /// <summary>A finding with the parts of its subject. Hosts are found only if the keys don't decide.</summary>
-    private sealed class Located(Finding finding, FindingSubjects subjects)
+    /// <summary>Identifies a fact within one inventory, whichever other facts its finding has.</summary>
+    private readonly record struct FactId(FindingIdentity Finding, SourceSpan Span, string? Host, string? Datacenter)
+    {
+        public FactId(Finding finding, Fact fact)
+            : this(Identify(finding), fact.Span, fact.Host, fact.Datacenter) { }
+
+        private static FindingIdentity Identify(Finding finding) =>
+            finding.IdentifyAt("") with { Subject = finding.Subject with { Hosts = [] } };
+    }
+
+    /// <summary>A fact with what its position shows.</summary>
+    private sealed class Located(Finding finding, Fact fact, FindingSubjects subjects)
     {
         public Finding Finding => finding;
 
-        public (string Rule, int Condition) Kind => (finding.Rule, finding.Condition);
+        public Fact Fact => fact;
+
+        public FactId Id => new(finding, fact);
+
+        public string Condition => finding.Condition ?? "";
 
         /// <summary>Null in a file other than the inventory's, such as a list of hosts.</summary>
-        public ImmutableArray<string>? Keys { get; } = subjects.FindKeys(finding.Span);
+        public ImmutableArray<string>? Keys { get; } = subjects.FindKeys(fact.Span);
 
         public ImmutableArray<string>? Setting => Keys is { } keys ? FindingSubjects.RemoveLevel(keys) : null;
 
-        /// <summary>
-        /// The name at its position, such as an item of <c>uses.services</c>. Empty for a key, and for a number, an
-        /// address or a version, because another one of these is the same mistake.
-        /// </summary>
-        public string Name
-        {
-            get
-            {
-                var text = finding.Span.Text.Trim('"', '\'');
-                return text is [var first, ..] && char.IsLetter(first) && text != Keys?.LastOrDefault() ? text : "";
-            }
-        }
+        public string Name => subjects.FindName(fact.Span);
 
-        public bool IsAtBrace => (finding.Span with { Length = 1 }).Text == "{";
+        public bool IsAtBrace => (fact.Span with { Length = 1 }).Text == "{";
 
-        public List<Host> Hosts => field ??= [.. subjects.FindHosts(finding)];
+        public bool IsOwn => subjects.IsOwn(fact);
+
+        public List<Host> Hosts => field ??= [.. subjects.FindHosts(fact)];
     }
 }

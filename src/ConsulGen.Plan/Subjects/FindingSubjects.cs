@@ -12,17 +12,21 @@ public sealed class FindingSubjects(Compilation input)
     private ILookup<SourceSpan, Host> HostsByPosition =>
         field ??= HostLines.FindHosts(
             (input as ResolvedInput)?.Topology ?? new("", []),
-            input.Findings.Concat(input.Suppressed).Select(finding => finding.Span)
+            input.Findings.Concat(input.Suppressed).SelectMany(finding => finding.Facts, (_, fact) => fact.Span)
         );
+
+    private ILookup<string, Host> HostsByName =>
+        field ??= ((input as ResolvedInput)?.Topology.Hosts ?? []).ToLookup(host => host.Name);
 
     public Subject Find(Finding finding)
     {
         var keys = FindKeys(finding.Span) ?? [];
         var stated = finding.Subject;
+        var hosts = finding.Facts.SelectMany(FindHosts).Select(host => host.Name).Distinct();
         return new Subject
         {
             Keys = keys,
-            Hosts = stated.Hosts.IsEmpty ? [.. FindHosts(finding).Select(host => host.Name).Distinct()] : stated.Hosts,
+            Hosts = stated.Hosts.IsEmpty ? [.. hosts] : stated.Hosts,
             Objects = [.. ListObjects(keys).Union(stated.Objects)],
         };
     }
@@ -35,8 +39,31 @@ public sealed class FindingSubjects(Compilation input)
         return [.. _keyPaths.GetOrAdd(file, _ => new YamlKeyPaths(inventory.Trees.GetValueOrDefault(file))).Find(span)];
     }
 
-    /// <summary>The hosts that get the finding's line.</summary>
-    internal IEnumerable<Host> FindHosts(Finding finding) => HostsByPosition[HostLines.ToStart(finding.Span)];
+    /// <summary>
+    /// The name at a position, such as an item of <c>uses.services</c>. Empty for a key, and for a number, an address
+    /// or a version, because another one of these is the same mistake.
+    /// </summary>
+    public string FindName(SourceSpan span)
+    {
+        var text = span.Text.Trim('"', '\'');
+        return text is [var first, ..] && char.IsLetter(first) && text != FindKeys(span)?.LastOrDefault() ? text : "";
+    }
+
+    /// <summary>Whether the fact is about its host's own value, and not about a line of its group.</summary>
+    public bool IsOwn(Fact fact)
+    {
+        if (fact.Host is null)
+            return false;
+        if (fact.Span.Via?.Host is not null || FindKeys(fact.Span) is not { } keys)
+            return true;
+        return keys[..^RemoveLevel(keys).Length].Contains("hosts");
+    }
+
+    /// <summary>The host of a fact, or else all that get its line.</summary>
+    internal IEnumerable<Host> FindHosts(Fact fact) =>
+        fact.Host is null
+            ? HostsByPosition[HostLines.ToStart(fact.Span)]
+            : HostsByName[fact.Host].Where(host => host.Datacenter == (fact.Datacenter ?? host.Datacenter));
 
     /// <summary>The keys below the level, such as <c>agent.ports</c> of <c>datacenters.dc1.agent.ports</c>.</summary>
     internal static ImmutableArray<string> RemoveLevel(ImmutableArray<string> keys) =>

@@ -97,7 +97,7 @@ public static class PlanText
             yield return PlanFinding.WithHelp(risk.ToFinding()) with { NamesUsers = true };
         var others = risks
             .Where(r => r.Users.IsEmpty)
-            .GroupBy(r => (r.Rule, r.Severity, r.Span, r.Condition, r.Issue, r.Help))
+            .GroupBy(r => (r.Rule, r.Severity, r.Span, r.Issue, r.Help))
             .SelectMany(similar => Merge([.. similar]), (_, risk) => risk.ToFinding());
         foreach (var finding in plan.Errors.Concat(others).Concat(plan.NewWarnings).OrderByDescending(f => f.Severity))
             yield return PlanFinding.WithHelp(finding);
@@ -114,7 +114,7 @@ public static class PlanText
         findings.Exists(finding => finding.NamesUsers)
         && !findings.Exists(finding => finding is { NamesUsers: false, Finding.Severity: Severity.Error });
 
-    /// <summary>Turns risks with one condition, position and fix into one, if they are about other hosts.</summary>
+    /// <summary>Turns risks with one rule, position and fix into one, if they are about other hosts.</summary>
     private static List<Risk> Merge(List<Risk> similar)
     {
         var first = similar[0];

@@ -40,6 +40,40 @@ public sealed class BaselineTests : IDisposable
         Assert.DoesNotContain("even-server-count", result.Out, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("hosts: { w1: { address: 203.0.113.1 } }", "1 } }", "1 }, w2: { address: 203.0.113.2 } }", "of w2.")]
+    [InlineData("hosts: { 'w[1:2]': { address: '203.0.113.[1:2]' } }", "1:2]", "1:3]", "of w3.")]
+    [InlineData("uses: { services: [db] }, hosts: { w1: { address: 10.0.1.1 } }", "[db]", "[queue]", "queue")]
+    public void hides_no_other_subject_at_the_same_key(string clients, string old, string next, string shown)
+    {
+        Write(clients);
+        Tool.Run(Lint("--write-baseline"));
+        Assert.Equal("", Tool.Run(Lint()).Out);
+
+        Write(clients.Replace(old, next, StringComparison.Ordinal));
+        Assert.Contains(shown, Tool.Run(Lint()).Out.Split('\n')[0], StringComparison.Ordinal);
+
+        void Write(string text) =>
+            _scratch.Write(
+                "x.yml",
+                "consul: { version: 2.1.1 }\ndatacenters:\n  dc1:\n"
+                    + "    servers: { hosts: { 's[1:3]': { address: '10.0.0.[1:3]' } } }\n"
+                    + $"    clients: {{ {text} }}\n"
+            );
+    }
+
+    [Fact]
+    public void an_incomplete_report_is_no_baseline()
+    {
+        var keys = string.Concat(Enumerable.Range(0, Limits.Findings + 1).Select(number => $"  key{number}: 1\n"));
+        _scratch.Write("x.yml", $"{Old}agent:\n{keys}");
+        Assert.Equal(2, Tool.Run(Lint("--write-baseline")).ExitCode);
+        Assert.False(File.Exists(_scratch["base.json"]));
+
+        _scratch.Write("base.json", """{ "format": 3, "findings": { "x.yml: inventory-too-large: ": 1 } }""");
+        Assert.Contains("inventory-too-large", Tool.Run(Lint()).Out, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void identifies_a_finding_by_its_file_rule_and_key()
     {
@@ -51,7 +85,7 @@ public sealed class BaselineTests : IDisposable
         _scratch.Write("x.yml", clients);
         Tool.Run(Lint("--write-baseline"));
         var keys = JsonNode.Parse(File.ReadAllText(_scratch["base.json"]))!["findings"]!.AsObject();
-        Assert.Contains("x.yml: unknown-agent-key: datacenters.dc1.clients.hosts.a[*].agent.bind_adr", keys);
+        Assert.Contains("x.yml: unknown-agent-key: datacenters.dc1.clients.hosts.a[*].agent.bind_adr: unknown", keys);
 
         _scratch.Write("x.yml", clients.Replace("1:2", "1:5", StringComparison.Ordinal));
         Assert.Equal(0, Tool.Run(Lint()).ExitCode);
@@ -157,7 +191,7 @@ public sealed class BaselineTests : IDisposable
     [Theory]
     [InlineData("{")]
     [InlineData("[]")]
-    [InlineData("{\"format\": 4, \"findings\": {}}")]
+    [InlineData("{\"format\": 99, \"findings\": {}}")]
     [InlineData("{\"format\": 2, \"findings\": {\"a\": \"b\"}}")]
     [InlineData("{\"format\": 2, \"findings\": {\"a\": -1}}")]
     [InlineData("{\"format\": 2, \"findings\": {\"a\": 99999999999}}")]

@@ -30,6 +30,64 @@ public sealed class SubjectTests
         Assert.Equal(isNew, plan.NewWarnings.Any(warning => warning.Rule == "public-recursor-first"));
     }
 
+    [Theory]
+    [InlineData("a2", "")]
+    [InlineData("w2", "")]
+    [InlineData("a2", " # consulgen:ignore public-address-without-firewall behind a cloud firewall")]
+    [InlineData("w2", " # consulgen:ignore public-address-without-firewall behind a cloud firewall")]
+    public void a_second_host_with_its_own_mistake_gets_the_warning(string name, string comment)
+    {
+        var old = Write("", "", "") + $"\n        p1: {{ address: 203.0.113.1 }}{comment}";
+        var next = $"{old}\n        {name}x: {{ address: 203.0.113.2 }}";
+
+        var warning = Assert.Single(RiskPage.Plan(old, next).NewWarnings);
+
+        Assert.Equal([name + "x"], warning.Subject.Hosts.ToList());
+        Assert.Contains($"address of {name}x.", warning.Message, StringComparison.Ordinal);
+        Assert.Empty(RiskPage.Plan(next, old).NewWarnings);
+    }
+
+    [Fact]
+    public void a_new_host_that_only_inherits_a_known_line_gets_no_new_warning()
+    {
+        var old = Write("agent: { retry_join: null }", "", "");
+
+        var plan = RiskPage.Plan(old, old + "\n        w3: { address: 10.0.1.3 }");
+
+        Assert.Contains(Inputs.Findings(old), finding => finding.Rule == "no-join-address");
+        Assert.Empty(plan.NewWarnings);
+    }
+
+    [Fact]
+    public void the_linter_reports_the_same_facts_whatever_its_messages_are()
+    {
+        var cases = Directory.GetFiles(Repository.PathOf("tests/ConsulGen.UnitTests/Cases/lint"), "*.yml");
+        Assert.All(cases, path =>
+        {
+            if (Inputs.Compile(File.ReadAllText(path)) is not CompiledInventory inventory)
+                return;
+            var found = new FindingBag();
+            Linter.Run(inventory.Topology, found);
+
+            // With one message for all, a grouping by message would merge other conditions, causes and hosts.
+            Assert.Empty(Finish(message => message).Except(Finish(_ => "The same.")));
+            Assert.Equal(Finish(message => message), Finish(Hash));
+
+            List<string> Finish(Func<string, string> reword)
+            {
+                var copy = found.Copy();
+                copy.Replace(finding => finding.Change(one => one with { Message = reword(one.Message) }));
+                var shown = Linter.Finish(copy, new LintSettings(Profile.Production), new(), isComplete: true);
+                var facts =
+                    from finding in shown
+                    from fact in finding.Facts
+                    select $"{finding.Rule} {fact.Span.Line}:{fact.Span.Column} {finding.Condition} {finding.Cause} "
+                        + fact.Host;
+                return [.. facts.Distinct().Order()];
+            }
+        });
+    }
+
     [Fact]
     public void a_finding_has_the_keys_the_hosts_and_the_datacenter_of_its_line()
     {

@@ -86,8 +86,9 @@ public sealed class ReleasedFormatTests
         const string inventory = "inventory-with-findings.yml";
         scratch.Write(inventory, File.ReadAllText(Repository.PathOf($"tests/formats/{inventory}")));
         string[] lint = ["lint", scratch[inventory], "--baseline", scratch["baseline.json"]];
-        var newest = File.ReadAllText(Repository.PathOf("tests/formats/baseline-3.json"));
-        foreach (var sample in Read("baseline.json", count: 4).Append(newest))
+        var newest = File.ReadAllText(Repository.PathOf("tests/formats/baseline-4.json"));
+        var third = File.ReadAllText(Repository.PathOf("tests/formats/baseline-3.json"));
+        foreach (var sample in Read("baseline.json", count: 4).Concat([third, newest]))
         {
             scratch.Write("baseline.json", sample);
             var reported = Tool.Run(lint).Out;

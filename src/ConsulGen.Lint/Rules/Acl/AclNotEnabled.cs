@@ -34,7 +34,8 @@ internal sealed class AclNotEnabled : LintRule
             SpanOfSwitch(server),
             "ACLs allow requests without a token, because the servers' default policy isn't set. "
                 + DescribeAccess(server, datacenter),
-            $"Set `{key}` to `deny`, or to `allow` until all callers have tokens."
+            $"Set `{key}` to `deny`, or to `allow` until all callers have tokens.",
+            condition: "default-allows"
         );
     }
 
@@ -58,7 +59,8 @@ internal sealed class AclNotEnabled : LintRule
                 + $"no effect without `acl.enabled`. {DescribeAccess(agent, datacenter)}",
             "Set `acl.enabled: true`. For a running cluster, `consulgen transition acl old.yml new.yml` splits "
                 + "this change into safe steps. If you don't want ACLs, set `acl.enabled: false`.",
-            fileHelp: "Set `acl.enabled: true`. If you don't want ACLs, set `acl.enabled: false`."
+            fileHelp: "Set `acl.enabled: true`. If you don't want ACLs, set `acl.enabled: false`.",
+            condition: "without-enabled"
         );
     }
 
@@ -82,7 +84,8 @@ internal sealed class AclNotEnabled : LintRule
             entry.KeySpan.SpanOr(server),
             $"ACLs are off, because `acl_datacenter` is not set. `{entry.Key}` has no effect. "
                 + DescribeAccess(server, datacenter),
-            $"Set `acl_datacenter: {datacenter.Name}` for all agents. If you don't want ACLs, remove `{entry.Key}`."
+            $"Set `acl_datacenter: {datacenter.Name}` for all agents. If you don't want ACLs, remove `{entry.Key}`.",
+            condition: "without-datacenter"
         );
     }
 
@@ -105,7 +108,8 @@ internal sealed class AclNotEnabled : LintRule
             $"{consequence}, because ACLs are off on the servers in {datacenter.Name}. "
                 + DescribeAccess(client, datacenter),
             "Move these settings to the datacenter's `agent` section, so that servers get them too.",
-            fileHelp: "Turn on ACLs on the servers too."
+            fileHelp: "Turn on ACLs on the servers too.",
+            condition: "servers-off"
         );
     }
 }

@@ -21,7 +21,8 @@ internal sealed class AclWritableWithoutToken : LintRule
                 report(
                     acl.Definitions.Anonymous!.Span,
                     $"The policy `{grant.Source.Truncate()}` lets the anonymous token write ACLs. {Consequence}",
-                    "Remove the policy from `acl.anonymous` and its roles. Give it to a token in `acl.api_tokens`."
+                    "Remove the policy from `acl.anonymous` and its roles. Give it to a token in `acl.api_tokens`.",
+                    condition: "anonymous-token"
                 );
             CheckDefaultTokens(acl, topology, report);
         }
@@ -41,7 +42,8 @@ internal sealed class AclWritableWithoutToken : LintRule
                 report(
                     agent.SpanOf(agent.Acl.DefaultToken),
                     $"The policy `{grant.Source}` lets the default token of {agent.Name} write ACLs. {Consequence}",
-                    $"Give `{agent.Acl.KeyOf("default")}` a secret of its own."
+                    $"Give `{agent.Acl.KeyOf("default")}` a secret of its own.",
+                    condition: "default-token"
                 );
     }
 }

@@ -15,9 +15,10 @@ internal sealed class AgentTokenMissing : DatacenterRule
         var withoutToken = datacenter.Servers.Concat(datacenter.Clients).Where(LacksToken).ToList();
         if (withoutToken is not [var first, ..])
             return;
-        report(
-            first.SpanOf(first.Config.At("acl", "enabled")),
-            $"No agent token is set for {HostList.Summarize(withoutToken)}. Servers in {datacenter.Name} reject node "
+        report.ForHosts(
+            withoutToken,
+            agent => agent.SpanOf(agent.Config.At("acl", "enabled")),
+            hosts => $"No agent token is set for {hosts}. Servers in {datacenter.Name} reject node "
                 + $"updates without it, so addresses and health checks are missing in the catalog.",
             $"Create a token with `node:write`. Set `agent.{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}`, and "
                 + $"add `agent_token: {{ env: AGENT_TOKEN }}` to `secrets`.",

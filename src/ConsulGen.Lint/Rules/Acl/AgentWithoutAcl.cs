@@ -19,15 +19,17 @@ internal sealed class AgentWithoutAcl : DatacenterRule
         if (withoutAcls is not [var first, ..])
             return;
         var policy = first.Version.Has(Feature.AclStanza) ? ", `acl.default_policy: deny`" : "";
-        report(
-            first.Span,
-            $"Servers in {datacenter.Name} reject registrations from {HostList.Summarize(withoutAcls)}, because ACLs "
-                + $"are not configured on {(withoutAcls.Count == 1 ? "this host" : "these hosts")}.",
+        report.ForHosts(
+            withoutAcls,
+            agent => agent.Span,
+            hosts => $"Servers in {datacenter.Name} reject registrations from {hosts}, because ACLs "
+                + $"are not configured on {(hosts.Count == 1 ? "this host" : "these hosts")}.",
             $"Set `{EnablingSetting(first, datacenter)}`{policy} and "
                 + $"`{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}` in the datacenter's `agent` section. "
                 + $"Define `agent_token` in `secrets`.",
             fileHelp: "Give these agents the servers' `acl.enabled` and `acl.default_policy`. If that denies, give "
-                + "each a token."
+                + "each a token.",
+            condition: "servers-deny"
         );
     }
 
@@ -49,16 +51,18 @@ internal sealed class AgentWithoutAcl : DatacenterRule
         var withoutAcls = datacenter.Clients.Where(LacksAcls).ToList();
         if (withoutAcls is not [var first, ..])
             return;
-        report(
-            first.Span,
-            $"ACLs are on for the servers in {datacenter.Name}, but off for {HostList.Summarize(withoutAcls)}. "
-                + $"On {(withoutAcls.Count == 1 ? "this client" : "these clients")}, "
+        report.ForHosts(
+            withoutAcls,
+            agent => agent.Span,
+            hosts => $"ACLs are on for the servers in {datacenter.Name}, but off for {hosts}. "
+                + $"On {(hosts.Count == 1 ? "this client" : "these clients")}, "
                 + $"`consul acl` and the web UI answer "
                 + $"\"ACL support disabled\".",
             $"Set `{EnablingSetting(first, datacenter)}` in the datacenter's `agent` section. This turns on ACLs for "
                 + $"its clients too.",
             fileHelp: "Give these agents the servers' `acl.enabled` and `acl.default_policy`. If that denies, give "
-                + "each a token."
+                + "each a token.",
+            condition: "servers-allow"
         );
     }
 }

@@ -17,9 +17,10 @@ internal sealed class ApiWithoutAcl : LintRule
         {
             var (span, access) = agents.Key;
             var help = access.SuggestMissingSettings(agents.First()) ?? "Set `acl: true` and `tls: { https: true }`.";
-            report(
-                span,
-                $"Anyone who can reach {HostList.Summarize([.. agents])} can {access.Describe()}. The API listens on "
+            report.ForHosts(
+                agents,
+                _ => span,
+                hosts => $"Anyone who can reach {hosts} can {access.Describe()}. The API listens on "
                     + $"the network, and {access.DescribeCause()}.",
                 $"{help} Or set `firewall: nftables`, or listen only on 127.0.0.1.",
                 fileHelp: "Turn on ACLs with `default_policy: deny` on servers and clients, or let the API listen "

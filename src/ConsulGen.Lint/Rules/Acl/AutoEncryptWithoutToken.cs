@@ -16,9 +16,10 @@ internal sealed class AutoEncryptWithoutToken : DatacenterRule
         var withoutToken = datacenter.Clients.Where(c => c.Automatic.RequestsCertificate && !c.Acl.HasToken).ToList();
         if (withoutToken is not [var client, ..])
             return;
-        report(
-            client.SpanOf(client.Config.Map("auto_encrypt")["tls"]!),
-            $"No ACL token is set for {HostList.Summarize(withoutToken)}, so servers in {datacenter.Name} don't issue "
+        report.ForHosts(
+            withoutToken,
+            agent => agent.SpanOf(agent.Config.Map("auto_encrypt")["tls"]!),
+            hosts => $"No ACL token is set for {hosts}, so servers in {datacenter.Name} don't issue "
                 + $"`auto_encrypt` certificates. A new client hangs at its first start.",
             client.Acl.IsOn
                 ? "Set `agent.acl.tokens.agent: { secret: agent_token }`, and define `agent_token` in `secrets`. Or "

@@ -22,9 +22,10 @@ internal sealed class DefaultTokenIsManagement : LintRule
                 .ToList();
             if (exposed is not [var agent, ..])
                 continue;
-            report(
-                agent.SpanOf(agent.Acl.DefaultToken),
-                $"The default token of {HostList.Summarize(exposed)} is the management token. Requests without a "
+            report.ForHosts(
+                exposed,
+                one => one.SpanOf(one.Acl.DefaultToken),
+                hosts => $"The default token of {hosts} is the management token. Requests without a "
                     + $"token use it, so anyone who can reach the API has full access.",
                 $"Set `agent.{agent.Acl.KeyOf("default")}` to a token that allows only what the local services need."
             );

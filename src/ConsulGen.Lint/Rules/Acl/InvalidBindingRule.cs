@@ -16,7 +16,7 @@ internal sealed partial class InvalidBindingRule : LintRule
         foreach (var rule in BindingRule.In(topology))
         {
             if (rule.Selector is { } selector && FindProblem(selector.Text) is var (problem, help))
-                report(rule.SpanOf(selector), $"{Rejected} its selector {problem}.", help);
+                report(rule.SpanOf(selector), $"{Rejected} its selector {problem}.", help, condition: "selector");
             if (rule.Body["bind_name"] is ScalarValue name)
             {
                 CheckVariables(rule, name, report);
@@ -60,7 +60,8 @@ internal sealed partial class InvalidBindingRule : LintRule
                 $"{Rejected} its `bind_name` has the unknown variable `{variable.Truncate()}`.",
                 variable.StartsWith(Prefix, StringComparison.Ordinal)
                     ? rule.SuggestClaim("value", variable[Prefix.Length..])
-                    : "Write `${value.NAME}`, with a name from `config.ClaimMappings` of the auth method."
+                    : "Write `${value.NAME}`, with a name from `config.ClaimMappings` of the auth method.",
+                condition: "unknown-variable"
             );
     }
 
@@ -78,7 +79,7 @@ internal sealed partial class InvalidBindingRule : LintRule
             _ => (true, ""),
         };
         if (!isValid)
-            report(rule.SpanOf(name), $"{Rejected} its `bind_name` isn't a valid name.", help);
+            report(rule.SpanOf(name), $"{Rejected} its `bind_name` isn't a valid name.", help, condition: "bind-name");
     }
 
     [GeneratedRegex(@"(?<!\$)\$\{\s*([A-Za-z][\w.-]*)\s*\}")]

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
@@ -15,14 +16,11 @@ internal sealed class ReplicationTokenMissing : DatacenterRule
         var withoutToken = secondaries.Where(s => !s.Acl.PersistsTokens && !s.Acl.HasReplicationToken).ToList();
         if (withoutToken is not [var first, ..])
             return;
-        var setting = first.Config.At("acl", "enable_token_replication")
-            ?? first.Config["enable_acl_replication"]
-            ?? first.Config.At("acl", "enabled");
         var needsReplicationKey = !first.Acl.ReplicatesTokens && first.Version.Has(Feature.AclStanza);
-        report(
-            first.SpanOf(setting),
-            $"{HostList.Summarize(withoutToken)} {(withoutToken.Count == 1 ? "has" : "have")} "
-                + $"no token to copy ACLs from "
+        report.ForHosts(
+            withoutToken,
+            server => server.SpanOf(FindSetting(server)),
+            hosts => $"{hosts.With("has", "have")} no token to copy ACLs from "
                 + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check tokens.",
             $"Create a token with `acl:write` and `operator:write` that can read all services and intentions. "
                 + $"Set `agent.{first.Acl.KeyOf("replication")}: {{ secret: replication_token }}`, and add "
@@ -33,4 +31,9 @@ internal sealed class ReplicationTokenMissing : DatacenterRule
                 + (needsReplicationKey ? " Also set `acl.enable_token_replication: true`." : "")
         );
     }
+
+    private static Value? FindSetting(Agent server) =>
+        server.Config.At("acl", "enable_token_replication")
+        ?? server.Config["enable_acl_replication"]
+        ?? server.Config.At("acl", "enabled");
 }

@@ -21,14 +21,25 @@ internal sealed class SelectorMissesClaim : LintRule
     {
         var operand = comparison.Operand.Truncate();
         if (comparison.Operand.Contains("${", StringComparison.Ordinal))
-            report(span, $"Consul doesn't replace the placeholder in `{operand}`, and uses this text.", OneRuleEach);
+            report(
+                span,
+                $"Consul doesn't replace the placeholder in `{operand}`, and uses this text.",
+                OneRuleEach,
+                condition: "placeholder"
+            );
         else if (!comparison.IsQuoted && comparison.Operand.Split('.', '[') is ["value" or "list", _, ..])
-            report(span, $"Consul uses the text `{operand}` here, and not the claim with that name.", OneRuleEach);
+            report(
+                span,
+                $"Consul uses the text `{operand}` here, and not the claim with that name.",
+                OneRuleEach,
+                condition: "plain-text"
+            );
         else if (FindClaim(comparison) is var (field, name) && !rule.ListClaims(field).Contains(name))
             report(
                 span,
                 $"No login has `{field}.{name.Truncate()}`, because the auth method maps no claim to it.",
-                rule.SuggestClaim(field, name)
+                rule.SuggestClaim(field, name),
+                condition: "unmapped-claim"
             );
     }
 

@@ -34,40 +34,53 @@ internal sealed class ServiceTokenMissing : LintRule
         foreach (var instances in services)
         {
             var (agent, service) = instances.First();
-            var hosts = HostList.Summarize([.. instances.Select(instance => instance.Agent).Distinct()]);
-            var result = agent.Version.Has(Feature.FileServiceToken)
-                ? $"The proxy of {service.Id} on {hosts} gets no configuration"
-                : $"Before Consul 1.15, servers reject the registration of {service.Id} on {hosts}";
-            report(
-                instances.Key,
-                $"{result}, unless the service's file has a token. With `managed: false`, ConsulGen can't add one.",
+            report.ForHosts(
+                instances.Select(instance => instance.Agent).Distinct(),
+                _ => instances.Key,
+                hosts => $"{Describe(hosts)}, unless the service's file has a token. With `managed: false`, ConsulGen "
+                    + $"can't add one.",
                 "Remove `managed: false`. Or let the other tool write a `token` with `service:write` into the file, "
-                    + "and ignore this finding."
+                    + "and ignore this finding.",
+                condition: "unmanaged-service"
             );
+
+            string Describe(HostList<Agent> hosts) =>
+                agent.Version.Has(Feature.FileServiceToken)
+                    ? $"The proxy of {service.Id} on {hosts} gets no configuration"
+                    : $"Before Consul 1.15, servers reject the registration of {service.Id} on {hosts}";
         }
     }
 
     private static void CheckRegistrations(Datacenter datacenter, Report report)
     {
         var agents = datacenter.Servers.Concat(datacenter.Clients).Where(LacksDefaultToken);
-        var affected = agents.Where(a => ListRegistrations(a).Any(r => HasNoToken(r.Definition))).ToList();
-        if (affected is not [var agent, ..])
+        var affected = agents.Where(agent => ListRejected(agent).Count > 0).ToList();
+        if (affected is not [var first, ..])
             return;
-        var rejected = ListRegistrations(agent).Where(r => HasNoToken(r.Definition)).ToList();
-        var areServices = rejected[0].What == "services";
-        var names = string.Join(", ", rejected.Select(r => r.Id).Take(3)) + (rejected.Count > 3 ? " and others" : "");
-        report(
-            rejected[0].Definition.Span.SpanOr(agent),
-            $"Servers in {datacenter.Name} reject the registration of {(areServices ? "" : "checks ")}{names} on "
-                + $"{HostList.Summarize([.. affected])}, because the ACL token is missing.",
-            $"Create a token with `{(areServices ? "service" : "node")}:write`. Set "
-                + $"`agent.{agent.Acl.KeyOf(TokenKey(agent))}: {{ secret: service_token }}`, and add "
+        report.ForHosts(
+            affected,
+            agent => ListRejected(agent)[0].Definition.Span.SpanOr(agent),
+            hosts => $"Servers in {datacenter.Name} reject the registration of {DescribeRejected(hosts.First)} on "
+                + $"{hosts}, because the ACL token is missing.",
+            hosts => $"Create a token with `{FindRight(hosts.First)}`. Set "
+                + $"`agent.{hosts.First.Acl.KeyOf(TokenKey(hosts.First))}: {{ secret: service_token }}`, and add "
                 + $"`service_token: {{ env: SERVICE_TOKEN }}` to `secrets`.",
-            fileHelp: $"Create a token with `{(areServices ? "service" : "node")}:write`, and set it as "
-                + $"`{agent.Acl.KeyOf(TokenKey(agent))}`."
+            fileHelp: $"Create a token with `{FindRight(first)}`, and set it as `{first.Acl.KeyOf(TokenKey(first))}`.",
+            condition: "registration"
         );
 
-        static bool HasNoToken(MapValue definition) => !DefinitionKeys.IsSet(definition, "token");
+        static string FindRight(Agent agent) =>
+            ListRejected(agent)[0].What == "services" ? "service:write" : "node:write";
+    }
+
+    private static List<(string What, string Id, MapValue Definition)> ListRejected(Agent agent) =>
+        [.. ListRegistrations(agent).Where(one => !DefinitionKeys.IsSet(one.Definition, "token"))];
+
+    private static string DescribeRejected(Agent agent)
+    {
+        var rejected = ListRejected(agent);
+        var names = string.Join(", ", rejected.Select(r => r.Id).Take(3)) + (rejected.Count > 3 ? " and others" : "");
+        return rejected[0].What == "services" ? names : "checks " + names;
     }
 
     /// <summary>Whether the agent uses ACLs, but has no token for definitions that lack their own.</summary>
@@ -92,7 +105,8 @@ internal sealed class ServiceTokenMissing : LintRule
                         $"The proxy of {DefinitionKeys.Describe(service)} gets no configuration, because its "
                             + $"definition has no token.",
                         "Set the service's `token`, or use `acl` at the top of the inventory, which does that.",
-                        fileHelp: "Set the service's `token`."
+                        fileHelp: "Set the service's `token`.",
+                        condition: "proxy"
                     );
     }
 

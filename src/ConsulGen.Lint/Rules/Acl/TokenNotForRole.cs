@@ -23,7 +23,8 @@ internal sealed class TokenNotForRole : LintRule
                     "Clients get this token, although only servers use it. Anyone who can read the files of one client "
                         + "gets it too.",
                     "Move this key to `servers.agent`.",
-                    fileHelp: FileHelps.MoveToRole
+                    fileHelp: FileHelps.MoveToRole,
+                    condition: "server-token"
                 );
             // Look for the management token in all other values. The default token is left out, because the rule
             // default-token-is-management reports it.
@@ -38,7 +39,8 @@ internal sealed class TokenNotForRole : LintRule
                         "Clients get the management token here. " + Consequence,
                         "Use a token that allows only what this key needs. ConsulGen creates one for each agent if you "
                             + "set `acl: true` and no agent token.",
-                        fileHelp: "Use a token that allows only what this key needs."
+                        fileHelp: "Use a token that allows only what this key needs.",
+                        condition: "management-token"
                     );
         }
 
@@ -48,7 +50,8 @@ internal sealed class TokenNotForRole : LintRule
                 report(
                     app.Span,
                     $"{app.Name} gets a token with the policy `{AclDefinitions.GlobalManagement}`. {Consequence}",
-                    "Give it a policy that allows only what it needs."
+                    "Give it a policy that allows only what it needs.",
+                    condition: "policy"
                 );
     }
 }

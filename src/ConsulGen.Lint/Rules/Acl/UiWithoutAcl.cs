@@ -15,9 +15,10 @@ internal sealed class UiWithoutAcl : LintRule
             from path in paths.DistinctBy(path => path.Agent.BundlePath)
             group path.Agent by (path.Agent.Security.Ui!.Span, path.Access);
         foreach (var agents in open)
-            report(
-                agents.Key.Span,
-                $"Anyone who can open the web UI of {HostList.Summarize([.. agents])} can "
+            report.ForHosts(
+                agents,
+                _ => agents.Key.Span,
+                hosts => $"Anyone who can open the web UI of {hosts} can "
                     + $"{agents.Key.Access.Describe()}. {agents.Key.Access.DescribeCause().Capitalize()}.",
                 $"{agents.Key.Access.SuggestMissingSettings(agents.First()) ?? "Set `acl: true`."} To accept the risk, "
                     + $"add `ui-without-acl: \"your reason\"` to `lint.ignore`."

@@ -51,7 +51,8 @@ internal sealed class AddressOfAnotherHost : LintRule
                 agent.SpanOf(value),
                 $"`{key}` is {address} on {agent.Name}, but this address belongs to {owner.Name}. {consequence}",
                 $"Write `\"${{address}}\"`, which ConsulGen replaces with each host's own address. Or remove `{key}`.",
-                fileHelp: FileHelps.UseOwnAddress
+                fileHelp: FileHelps.UseOwnAddress,
+                condition: "owned"
             );
         }
     }
@@ -70,18 +71,20 @@ internal sealed class AddressOfAnotherHost : LintRule
             var endpoint = advertisers.Key;
             if (Address.IsAny(endpoint.Address) || Address.IsLoopback(endpoint.Address))
                 continue;
-            var hosts = advertisers.DistinctBy(a => a.MachineId).ToList();
-            if (hosts.Count < 2 || agents.Any(a => a.Address == endpoint.Address))
+            var machines = advertisers.DistinctBy(a => a.MachineId).ToList();
+            if (machines.Count < 2 || agents.Any(a => a.Address == endpoint.Address))
                 continue;
-            report(
-                hosts[0].SpanOf(hosts[0].Config[key]),
-                $"{HostList.Summarize(hosts)} advertise the same address, "
+            report.ForHosts(
+                machines,
+                agent => agent.SpanOf(agent.Config[key]),
+                hosts => $"{hosts.With("advertises", "advertise")} the same address, "
                     + $"{Address.WithPort(endpoint.Address, endpoint.Port)}. Other agents reach only one "
                     + $"of them, and mark the rest as failed.",
                 port == "serf_wan"
                     ? "Give each server its own address. If you have only one, use `federation: mesh_gateways`."
                     : "Give each host its own address.",
-                fileHelp: "Give each host its own address."
+                fileHelp: "Give each host its own address.",
+                condition: "shared"
             );
         }
     }

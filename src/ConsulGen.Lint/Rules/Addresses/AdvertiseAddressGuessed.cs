@@ -34,7 +34,8 @@ internal sealed class AdvertiseAddressGuessed : LintRule
                 agent.AddressSpan,
                 $"`address` {problem}",
                 "Set `address` to the IP address of this host.",
-                fileHelp: "Set `advertise_addr` to the address that other agents use."
+                fileHelp: "Set `advertise_addr` to the address that other agents use.",
+                condition: "address"
             );
             return;
         }
@@ -46,7 +47,8 @@ internal sealed class AdvertiseAddressGuessed : LintRule
             bind.Span,
             $"`bind_addr` {problem}",
             help,
-            fileHelp: "Set `advertise_addr` to the address that other agents use."
+            fileHelp: "Set `advertise_addr` to the address that other agents use.",
+            condition: "bind-address"
         );
     }
 
@@ -60,7 +62,8 @@ internal sealed class AdvertiseAddressGuessed : LintRule
                     $"The template in `{key}` returns all matching addresses. Consul refuses to start if the host has "
                         + $"more than one, for example with Docker.",
                     "Use the function that ends in `IP`, not `IPs`. Or write `\"${address}\"`.",
-                    fileHelp: "Set `advertise_addr` to the address that other agents use."
+                    fileHelp: "Set `advertise_addr` to the address that other agents use.",
+                    condition: "template"
                 );
     }
 }

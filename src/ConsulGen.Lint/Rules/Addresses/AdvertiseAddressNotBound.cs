@@ -44,7 +44,8 @@ internal sealed class AdvertiseAddressNotBound : LintRule
             $"{agent.Name} advertises {agent.AdvertisedAddress}, but listens only on {bind}. Other agents "
                 + $"can't reach it.",
             "Remove `bind_addr`. ConsulGen then sets it to the host's address.",
-            fileHelp: "Set `bind_addr` to the advertised address."
+            fileHelp: "Set `bind_addr` to the advertised address.",
+            condition: "bind-address"
         );
     }
 
@@ -70,7 +71,8 @@ internal sealed class AdvertiseAddressNotBound : LintRule
                 Listening.SpanOf(agent, port).SpanOr(agent),
                 $"{agent.Name} advertises {advertised}, but its `{port}` port listens on {bind}. Other agents "
                     + $"can't reach it.",
-                help
+                help,
+                condition: "port-address"
             );
         }
     }

@@ -17,10 +17,10 @@ internal sealed class BlockedEndpointUsed : LintRule
         {
             var (first, path) = conflict.First();
             var (caller, consequence) = Describe(first);
-            var hosts = conflict.Select(c => c.Connection.Agent).DistinctBy(a => a.BundlePath).ToList();
-            report(
-                first.Agent.SpanOf(conflict.Key),
-                $"{HostList.Summarize(hosts)} {(hosts.Count == 1 ? "blocks" : "block")} the API path {path}, which "
+            report.ForHosts(
+                conflict.Select(c => c.Connection.Agent).DistinctBy(a => a.BundlePath),
+                agent => agent.SpanOf(conflict.Key),
+                hosts => $"{hosts.With("blocks", "block")} the API path {path}, which "
                     + $"{caller} needs. {consequence}.",
                 $"Remove the prefix `{conflict.Key.Text}` from `block_endpoints`. Restrict access with ACLs instead."
             );

@@ -19,7 +19,8 @@ internal sealed class ExternalAddressTaken : DatacenterRule
                     $"{host.Name} has the address {host.Address} of the external machine {external.Machine}, so "
                         + $"callers of `{external.Service.Name.Truncate()}` can reach the wrong machine.",
                     $"Give {host.Name} another address. If both are one machine, move its services from "
-                        + $"`external_services` to {host.Name}."
+                        + $"`external_services` to {host.Name}.",
+                    condition: "host"
                 );
         foreach (var vip in datacenter.LoadBalancers.Select(balancer => balancer.Vip).OfType<ScalarValue>())
             if (machines[vip.Text].FirstOrDefault() is { } external && !ForwardsTo(external))
@@ -27,7 +28,8 @@ internal sealed class ExternalAddressTaken : DatacenterRule
                     vip.Span,
                     $"The `vip` {vip.Text} is the address of the external machine {external.Machine}, so callers of "
                         + $"`{external.Service.Name.Truncate()}` can reach a load balancer instead.",
-                    "Choose an address that no machine has."
+                    "Choose an address that no machine has.",
+                    condition: "vip"
                 );
 
         // A team can register its load balancers as an external service.

@@ -29,7 +29,8 @@ internal sealed class InvalidCidr : ConfigRule
             agent.SpanOf(value),
             $"`connect.{key}` is \"{value.Text.Truncate()}\", which is not an "
                 + $"{(isIPv4 ? "IPv4" : "IPv6")} network with at least 4 addresses. Consul refuses to start.",
-            $"Use a network such as `{(isIPv4 ? "240.0.0.0/4" : "2000::/3")}`."
+            $"Use a network such as `{(isIPv4 ? "240.0.0.0/4" : "2000::/3")}`.",
+            condition: "virtual-ips"
         );
     }
 
@@ -43,7 +44,8 @@ internal sealed class InvalidCidr : ConfigRule
                 Address.IsIP(item.Text.Trim())
                     ? "For this single address, use "
                         + $"`{item.Text.Trim()}/{(Address.IsIPv4(item.Text.Trim()) ? "32" : "128")}`."
-                    : "Use an address with a prefix length, such as `10.0.0.0/8`."
+                    : "Use an address with a prefix length, such as `10.0.0.0/8`.",
+                condition: "notation"
             );
     }
 }

@@ -1,5 +1,4 @@
 using ConsulGen.Core.Consul;
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
@@ -28,11 +27,11 @@ internal sealed class IpVersionsDiffer : LintRule
         var (few, many) = withIPv4.Count < withIPv6.Count ? (withIPv4, withIPv6) : (withIPv6, withIPv4);
         if (few.Count == 0 || !few.Concat(many).Any(a => HasOneAddress(a, port)))
             return;
-        var settingSpan = AdvertisedAddress.SettingOf(few[0])?.Span ?? SourceSpan.None;
-        report(
-            settingSpan.Exists ? settingSpan : few[0].AddressSpan,
-            $"{HostList.Summarize(few)} {(few.Count == 1 ? "uses" : "use")} {VersionOf(advertised(few[0]))}, but "
-                + $"{HostList.Summarize(many)} {(many.Count == 1 ? "uses" : "use")} "
+        report.ForHosts(
+            few,
+            agent => AdvertisedAddress.SettingOf(agent)?.Span is { Exists: true } span ? span : agent.AddressSpan,
+            hosts => $"{hosts.With("uses", "use")} {VersionOf(advertised(few[0]))}, but "
+                + $"{new HostList<Agent>(many).With("uses", "use")} "
                 + $"{VersionOf(advertised(many[0]))}, so they can't communicate.",
             $"Use {VersionOf(advertised(many[0]))} addresses for all of these hosts."
         );

@@ -60,7 +60,8 @@ internal sealed class PortCollision : LintRule
                 span,
                 $"Port {port} is used twice on the same host, by {name} and by the service {service.Id}. Only "
                     + $"one of them can start.",
-                "Change one of the two ports."
+                "Change one of the two ports.",
+                condition: "service"
             );
         }
     }
@@ -94,7 +95,8 @@ internal sealed class PortCollision : LintRule
             claim.Span,
             $"Consul refuses to start, because `ports.{claim.Name}` and `ports.{name}` both use port {port}. "
                 + $"Clients don't open the `{name}` port, but Consul still checks it for conflicts.",
-            $"Change `ports.{claim.Name}`, or set `ports.{name}: -1` on the client."
+            $"Change `ports.{claim.Name}`, or set `ports.{name}: -1` on the client.",
+            condition: "same-agent"
         );
 
         bool UsesAddress(PortBinding binding) =>
@@ -155,7 +157,8 @@ internal sealed class PortCollision : LintRule
                     $"{later.DescribeWith(earlier)} are on the same machine, and their port ranges for sidecars "
                         + $"overlap at port {Math.Max(range.First, before.First)}. If two sidecars get the same port, "
                         + $"only one can start.",
-                    "Give each host its own range with `ports.sidecar_min_port` and `ports.sidecar_max_port`."
+                    "Give each host its own range with `ports.sidecar_min_port` and `ports.sidecar_max_port`.",
+                    condition: "sidecar-ranges"
                 );
         }
     }
@@ -178,7 +181,8 @@ internal sealed class PortCollision : LintRule
                 + $"{Describe(earlier)}{place}. Only one of them can start.",
             later.Span == earlier.Span
                 ? "Both get the port from this setting. Give each of them a port of its own instead."
-                : "Change one of the two ports."
+                : "Change one of the two ports.",
+            condition: "same-host"
         );
     }
 
@@ -205,7 +209,8 @@ internal sealed class PortCollision : LintRule
                     + "its ports."
                 : "Set `client_addr: \"${address}\"`, so that each host listens only on its own address. Or set "
                     + "`port_offset: 10000` on one of them, which adds 10000 to its ports.",
-            fileHelp: "Give one of them another address, or other ports."
+            fileHelp: "Give one of them another address, or other ports.",
+            condition: "same-machine"
         );
     }
 

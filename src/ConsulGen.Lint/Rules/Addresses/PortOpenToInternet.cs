@@ -13,13 +13,13 @@ internal sealed class PortOpenToInternet : LintRule
             .Where(a => a.Ports.Dns.Number == DnsService.StandardPort && a.Recursors is { Items.Length: > 0 })
             .Where(a => Listening.AddressFromOutside(a, "dns") == a.Address)
             .ToList();
-        if (open is [var first, ..])
-            report(
-                Listening.SpanOf(first, "dns").SpanOr(first),
-                $"A DNS resolver for all domains listens on the public address of {HostList.Summarize(open)}. Unless a "
-                    + $"firewall blocks port {first.Ports.Dns}, everyone on the internet can use it.",
-                "Set `addresses.dns` to 127.0.0.1 or to a private address. Or add `firewall: nftables`.",
-                fileHelp: "Set `addresses.dns` to 127.0.0.1 or to a private address."
-            );
+        report.ForHosts(
+            open,
+            agent => Listening.SpanOf(agent, "dns").SpanOr(agent),
+            hosts => $"A DNS resolver for all domains listens on the public address of {hosts}. Unless a "
+                + $"firewall blocks port {hosts.First.Ports.Dns}, everyone on the internet can use it.",
+            "Set `addresses.dns` to 127.0.0.1 or to a private address. Or add `firewall: nftables`.",
+            fileHelp: "Set `addresses.dns` to 127.0.0.1 or to a private address."
+        );
     }
 }

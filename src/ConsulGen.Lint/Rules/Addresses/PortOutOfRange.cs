@@ -20,7 +20,8 @@ internal sealed class PortOutOfRange : LintRule
                 report(
                     agent.PortOffsetSpan,
                     $"`port_offset` moves ports out of range: {DescribeMoves(movedBelow)}. The lowest port is 1.",
-                    "Use a `port_offset` that keeps all ports above 0."
+                    "Use a `port_offset` that keeps all ports above 0.",
+                    condition: "offset-too-low"
                 );
             else
                 CheckNeededPorts(agent, report);
@@ -32,7 +33,8 @@ internal sealed class PortOutOfRange : LintRule
                     listener.Span,
                     $"The `{listener.Name.Name}` listener of {balancer.Name} uses port {listener.Port} (with "
                         + $"`port_offset` added), but the highest port is {MaxPort}.",
-                    "Use a smaller `port_offset`."
+                    "Use a smaller `port_offset`.",
+                    condition: "listener"
                 );
     }
 
@@ -44,7 +46,8 @@ internal sealed class PortOutOfRange : LintRule
             report(
                 agent.PortOffsetSpan,
                 $"`port_offset` moves ports out of range: {DescribeMoves(tooHigh)}. The highest port is {MaxPort}.",
-                "Use a smaller `port_offset`."
+                "Use a smaller `port_offset`.",
+                condition: "offset-too-high"
             );
             return;
         }
@@ -55,7 +58,8 @@ internal sealed class PortOutOfRange : LintRule
             report(
                 agent.SpanOf(entry.Value),
                 $"`ports.{entry.Key}` is {entry.Value}, but the highest port is {MaxPort}.",
-                isEndOfRange ? "Use a lower port." : "Use a lower port, or -1 to disable it."
+                isEndOfRange ? "Use a lower port." : "Use a lower port, or -1 to disable it.",
+                condition: "too-high"
             );
         }
     }
@@ -74,7 +78,8 @@ internal sealed class PortOutOfRange : LintRule
                     agent.SpanOf(port),
                     $"`ports.{name}` is {port.Text}, but Consul can't run without this port. The agent "
                         + $"{(refusesToStart ? "refuses to start" : "crashes")}.",
-                    $"Remove `ports.{name}` to use the default port."
+                    $"Remove `ports.{name}` to use the default port.",
+                    condition: "required"
                 );
         }
     }

@@ -18,12 +18,16 @@ internal sealed class AppCannotConnect : LintRule
             from app in agent.Apps
             let obstacle = FindObstacle(agent, app, topology)
             where obstacle is not null
-            group agent.Name by (app.Span, app.Name, obstacle);
-        foreach (var hosts in problems)
+            group agent by (app.Span, app.Name, obstacle);
+        foreach (var agents in problems)
         {
-            var (span, app, obstacle) = hosts.Key;
-            var message = $"{app} can't use the agent of {HostNames.Short(hosts)}, because {obstacle.Reason}.";
-            report(span, message, obstacle.Help);
+            var (span, app, obstacle) = agents.Key;
+            report.ForHosts(
+                agents,
+                _ => span,
+                hosts => $"{app} can't use the agent of {hosts.Names}, because {obstacle.Reason}.",
+                obstacle.Help
+            );
         }
     }
 

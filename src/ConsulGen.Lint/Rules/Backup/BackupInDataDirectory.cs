@@ -17,13 +17,15 @@ internal sealed class BackupInDataDirectory : LintRule
                     backup.SpanOf("dir"),
                     "`backup.dir` is in `data_dir`. If you lose or delete the server's data, you also lose the "
                         + "snapshots.",
-                    Help
+                    Help,
+                    condition: "data-dir"
                 );
             else if (IsInDirectory(backup.Dir, server.Install.ConfigDir))
                 reportOnce(
                     backup.SpanOf("dir"),
                     "`backup.dir` is in `config_dir`, where Consul reads its configuration.",
-                    Help
+                    Help,
+                    condition: "config-dir"
                 );
         }
     }

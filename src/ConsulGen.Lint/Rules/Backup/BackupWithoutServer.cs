@@ -24,14 +24,16 @@ internal sealed class BackupWithoutServer : LintRule
             report(
                 backup,
                 $"{agent.Name} can't save snapshots, because its HTTP API is disabled.",
-                "Enable a port or a Unix socket for HTTP."
+                "Enable a port or a Unix socket for HTTP.",
+                condition: "no-api"
             );
         else
             report(
                 backup,
                 $"{agent.Datacenter} has no backups, because `backup` is set only on clients. Only servers save "
                     + $"snapshots.",
-                "Set `backup` on the servers or on the datacenter."
+                "Set `backup` on the servers or on the datacenter.",
+                condition: "only-clients"
             );
     }
 }

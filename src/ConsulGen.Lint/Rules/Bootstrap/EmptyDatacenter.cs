@@ -17,13 +17,15 @@ internal sealed class EmptyDatacenter : LintRule
                     datacenter.Span,
                     $"{datacenter.Name} has no servers and no clients, so ConsulGen can't check whether Consul "
                         + $"accepts the configuration entries.",
-                    "Add hosts to `servers`. If somebody else runs them, give them `managed: false`."
+                    "Add hosts to `servers`. If somebody else runs them, give them `managed: false`.",
+                    condition: "with-entries"
                 );
             else
                 report(
                     datacenter.Span,
                     $"{datacenter.Name} has no servers and no clients, so ConsulGen generates no files for it.",
-                    $"Add hosts to `servers` or `clients`, or remove {datacenter.Name}."
+                    $"Add hosts to `servers` or `clients`, or remove {datacenter.Name}.",
+                    condition: "without-entries"
                 );
         }
     }

@@ -23,7 +23,8 @@ internal sealed class FederationConflict : LintRule
                     $"{conflict.Message}, but `federation` is `{topology.Federation.Span.Text}`, which "
                         + $"{DescribeKind(topology.Federation.Kind)}.",
                     conflict.Help,
-                    fileHelp: "Give all federated datacenters the same settings for their federation."
+                    fileHelp: "Give all federated datacenters the same settings for their federation.",
+                    condition: "setting"
                 );
         if (topology.Federation.Kind == Kind.MeshGateways)
             CheckReleases(topology, Feature.MeshGatewayFederation, report);
@@ -34,7 +35,8 @@ internal sealed class FederationConflict : LintRule
             report(
                 datacenter.Span,
                 $"The other datacenters call their peer `{datacenter.Name}`, but the name of a peer can't contain `_`.",
-                "Rename the datacenter, or set `federation: none` and peer the clusters by hand."
+                "Rename the datacenter, or set `federation: none` and peer the clusters by hand.",
+                condition: "peer-name"
             );
     }
 
@@ -120,7 +122,8 @@ internal sealed class FederationConflict : LintRule
                 report(
                     body.Span,
                     $"{datacenter} can't have its own configuration entries, because it shares them with others.",
-                    "Move them to `config_entries` at the top of the inventory, or set `federation: peering`."
+                    "Move them to `config_entries` at the top of the inventory, or set `federation: peering`.",
+                    condition: "own-entries"
                 );
     }
 
@@ -155,7 +158,8 @@ internal sealed class FederationConflict : LintRule
                 PinnedVersion.SpanOf(server),
                 $"`federation: {topology.FederationSpan.Text}` needs Consul {feature.Since}, but servers run "
                     + $"{server.Version}.",
-                "Upgrade the servers first, or set `federation: wan`."
+                "Upgrade the servers first, or set `federation: wan`.",
+                condition: "version"
             );
     }
 }

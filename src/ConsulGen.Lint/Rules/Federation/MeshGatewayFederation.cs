@@ -31,7 +31,12 @@ internal sealed class MeshGatewayFederation : LintRule
         if (FindConflict(agent, connect) is not { } conflict)
             return;
         var setting = conflict.Value is { Span.Exists: true } ? conflict.Value : connect[Key];
-        report(agent.SpanOf(setting), $"{conflict.Message}. Consul refuses to start.", conflict.Help);
+        report(
+            agent.SpanOf(setting),
+            $"{conflict.Message}. Consul refuses to start.",
+            conflict.Help,
+            condition: "setting"
+        );
     }
 
     /// <remarks>agent/consul/wanfed/wanfed.go, SplitNodeName; github.com/hashicorp/consul issue 12614.</remarks>
@@ -44,7 +49,8 @@ internal sealed class MeshGatewayFederation : LintRule
                 agent.SpanOf(agent.Config["node_name"]),
                 $"Other datacenters can't reach the server {agent.NodeName} through mesh gateways, because its "
                     + $"name contains a dot.",
-                $"Give it a name without dots, such as `{agent.NodeName.Replace('.', '-')}`."
+                $"Give it a name without dots, such as `{agent.NodeName.Replace('.', '-')}`.",
+                condition: "unreachable-server"
             );
     }
 
@@ -57,7 +63,8 @@ internal sealed class MeshGatewayFederation : LintRule
             report(
                 agent.SpanOf(gateways),
                 $"`primary_gateways` is set {wrong.Place}. Consul refuses to start.",
-                wrong.Help
+                wrong.Help,
+                condition: "primary-gateways"
             );
     }
 
@@ -75,7 +82,8 @@ internal sealed class MeshGatewayFederation : LintRule
             obstacle.Setting is { Span.Exists: true } ? obstacle.Setting.Span : federation,
             $"The servers of {datacenter.Name} can't federate through mesh gateways, because {obstacle.Reason}.",
             obstacle.Help,
-            fileHelp: obstacle.Setting is null ? "Set `ca_file`, `cert_file` and `key_file` on the servers." : null
+            fileHelp: obstacle.Setting is null ? "Set `ca_file`, `cert_file` and `key_file` on the servers." : null,
+            condition: "servers"
         );
     }
 

@@ -39,7 +39,8 @@ internal sealed class UnknownDatacenter : LintRule
                         : $"The datacenter `{shown}` is not in this inventory, and no server joins it. Requests of "
                             + $"{owner} can't reach it.",
                     (Suggestion.Ask(name, names) ?? "Correct or remove it.")
-                        + " If the datacenter exists, add its servers to `retry_join_wan`."
+                        + " If the datacenter exists, add its servers to `retry_join_wan`.",
+                    condition: "name"
                 );
             else if (topology.AreSeparate && crossesDatacenters)
                 report(
@@ -48,7 +49,8 @@ internal sealed class UnknownDatacenter : LintRule
                         + $"`{topology.FederationSpan.Text}`.",
                     topology.Federation.Kind == Federation.Peering
                         ? "Name it as a peer, and export the service there."
-                        : "Remove it, or federate the datacenters."
+                        : "Remove it, or federate the datacenters.",
+                    condition: "not-federated"
                 );
         }
 
@@ -76,14 +78,16 @@ internal sealed class UnknownDatacenter : LintRule
                     name.Span,
                     $"The peer `{shown}` is not a datacenter of this inventory, so no deployment connects to it.",
                     (Suggestion.For(name.Text, names) is { } close ? $"Did you mean `{close}`?" : "Correct it.")
-                        + " If you peer with that cluster by hand, ignore this rule."
+                        + " If you peer with that cluster by hand, ignore this rule.",
+                    condition: "peer"
                 );
             else if (peering is not null && !string.IsNullOrEmpty(service) && !peering.Imports(service, topology))
                 report(
                     name.Span,
                     $"{shown} doesn't export `{TruncatedText.Truncate(service)}` to {owner.Datacenter}, so {owner} "
                         + $"finds nothing there.",
-                    $"Add the service to an `exported-services` entry in `config_entries` of {shown}."
+                    $"Add the service to an `exported-services` entry in `config_entries` of {shown}.",
+                    condition: "not-exported"
                 );
         }
     }
@@ -109,7 +113,8 @@ internal sealed class UnknownDatacenter : LintRule
                 report(
                     name.Span,
                     $"The peer `{name.Text.Truncate()}` can't exist, because peering is off.",
-                    "Set `peering.enabled: true` on the servers, or remove the peer."
+                    "Set `peering.enabled: true` on the servers, or remove the peer.",
+                    condition: "peering-off"
                 );
         }
     }

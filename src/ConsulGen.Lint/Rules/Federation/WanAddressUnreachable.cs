@@ -14,11 +14,12 @@ internal sealed class WanAddressUnreachable : LintRule
                 .Servers.Where(s => s.Ports["serf_wan"].IsOpen && !s.Mesh.FederatesThroughGateways)
                 .ToList();
             var hidden = servers.FindAll(s => Address.IsPrivate(AdvertisedAddress.FindWan(s)));
-            if (hidden.Count > 0 && servers.Find(s => Address.IsPublic(AdvertisedAddress.FindWan(s))) is { } other)
-                report(
-                    hidden[0].Span,
-                    $"{other.Name} has a public WAN address, but {HostList.Summarize(hidden)} "
-                        + $"{(hidden.Count == 1 ? "has a private one" : "have private ones")}. Other datacenters must "
+            if (servers.Find(s => Address.IsPublic(AdvertisedAddress.FindWan(s))) is { } other)
+                report.ForHosts(
+                    hidden,
+                    server => server.Span,
+                    hosts => $"{other.Name} has a public WAN address, but {hosts} "
+                        + $"{(hosts.Count == 1 ? "has a private one" : "have private ones")}. Other datacenters must "
                         + $"reach all servers of {datacenter.Name}.",
                     "Set `wan_address` on each server.",
                     fileHelp: "Set `advertise_addr_wan` to an address that other datacenters can reach."

@@ -28,7 +28,8 @@ internal sealed class FirewallBlocksListener : LintRule
                         ports.Key,
                         $"Containers can't reach the agent on `{bridge.Interface}`, because the firewall "
                             + $"{ports.First().Agent.Firewall!.Blocks} them.",
-                        $"Add the network of the containers to `firewall.allow.{ports.First().Name}`."
+                        $"Add the network of the containers to `firewall.allow.{ports.First().Name}`.",
+                        condition: "containers"
                     );
             }
             else if (ports.Any(IsForOthers) && !ports.Any(port => HasCaller(port, topology)))
@@ -36,7 +37,8 @@ internal sealed class FirewallBlocksListener : LintRule
                     ports.Key,
                     "The agent listens on the network, but the firewall has no rule for another machine or container.",
                     $"Add the networks of the callers to `firewall.allow.{ports.First().Name}`. For local callers, "
-                        + $"listen on 127.0.0.1."
+                        + $"listen on 127.0.0.1.",
+                    condition: "network"
                 );
         }
     }

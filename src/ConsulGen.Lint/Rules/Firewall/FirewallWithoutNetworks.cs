@@ -22,14 +22,16 @@ internal sealed class FirewallWithoutNetworks : LintRule
                     datacenter.Span,
                     $"Agents of {datacenter.Name} find each other through a cloud, but their firewalls accept only the "
                         + $"addresses in this inventory. Any other machine can't join.",
-                    "Set the datacenter's `networks` to the networks of all its machines."
+                    "Set the datacenter's `networks` to the networks of all its machines.",
+                    condition: "cloud-join"
                 );
             else if (count >= ManyFirewalls)
                 report(
                     datacenter.Span,
                     $"The firewalls of {datacenter.Name} list each agent. If you add or remove one, you must deploy "
                         + $"{Limits.Count(count)} hosts.",
-                    SuggestNetworks(datacenter)
+                    SuggestNetworks(datacenter),
+                    condition: "lists-agents"
                 );
         }
     }

@@ -10,17 +10,14 @@ internal sealed class HostOutsideNetworks : LintRule
         foreach (var datacenter in topology.Datacenters.Where(d => !d.Networks.IsEmpty))
         {
             var networks = new AddressSet(datacenter.Networks);
-            var outside = datacenter.Hosts.Where(h => FindOutside(h) is not null).ToList();
-            if (outside is not [var first, ..])
-                continue;
-            var address = FindOutside(first);
-            var advertised = first is Agent agent ? agent.Config["advertise_addr"] : null;
-            report(
-                address != Address.Canonical(first.Address) && advertised is { Span.Exists: true }
-                    ? advertised.Span
-                    : first.AddressSpan,
-                $"{HostList.Summarize(outside)} {(outside.Count == 1 ? "is" : "are")} outside the `networks` of "
-                    + $"{datacenter.Name}. Firewalls have no rule for gossip and RPC from {address}.",
+            report.ForHosts(
+                datacenter.Hosts.Where(host => FindOutside(host) is not null),
+                host => FindOutside(host) != Address.Canonical(host.Address)
+                    && (host as Agent)?.Config["advertise_addr"] is { Span.Exists: true } advertised
+                        ? advertised.Span
+                        : host.AddressSpan,
+                hosts => $"{hosts.With("is", "are")} outside the `networks` of "
+                    + $"{datacenter.Name}. Firewalls have no rule for gossip and RPC from {FindOutside(hosts.First)}.",
                 $"Correct the address, or add its network to `datacenters.{datacenter.Name}.networks`."
             );
 

@@ -14,18 +14,17 @@ internal sealed class PublicAddressWithoutFirewall : LintRule
     {
         var exposed = topology
             .Agents.Where(agent => agent is { IsManaged: true, Firewall: null, Pool: null })
-            .Where(agent => Listening.AddressFromOutside(agent, "serf_lan") is { } address && IsPublic(address))
-            .ToList();
-        if (exposed is [var first, ..])
-            report(
-                first.Span,
-                $"Consul listens on the public address of {HostList.Summarize(exposed)}. Unless a firewall blocks its "
-                    + $"ports, everyone on the internet can reach them.",
-                IsPublic(first.Address)
-                    ? "Set each host's `address` to a private one, or name its variable in `hosts_from.address`. Or "
-                        + "add `firewall: nftables`."
-                    : "Remove `agent.bind_addr`, or add `firewall: nftables`."
-            );
+            .Where(agent => Listening.AddressFromOutside(agent, "serf_lan") is { } address && IsPublic(address));
+        report.ForHosts(
+            exposed,
+            agent => agent.Span,
+            hosts => $"Consul listens on the public address of {hosts}. Unless a firewall blocks its "
+                + $"ports, everyone on the internet can reach them.",
+            hosts => IsPublic(hosts.First.Address)
+                ? "Set each host's `address` to a private one, or name its variable in `hosts_from.address`. Or "
+                    + "add `firewall: nftables`."
+                : "Remove `agent.bind_addr`, or add `firewall: nftables`."
+        );
     }
 
     private static bool IsPublic(string address)

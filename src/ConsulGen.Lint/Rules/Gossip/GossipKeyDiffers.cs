@@ -44,9 +44,10 @@ internal sealed class GossipKeyDiffers : LintRule
         var span = agents[0].SpanOf(agents[0].GossipKey);
         var otherSpan = other.SpanOf(other.GossipKey);
         var reference = otherSpan == span ? "" : $" (see {otherSpan.Describe(span)})";
-        report(
-            span,
-            $"{HostList.Summarize(agents)} {(agents.Count == 1 ? "has" : "have")} {difference} "
+        report.ForHosts(
+            agents,
+            agent => agent.SpanOf(agent.GossipKey),
+            hosts => $"{hosts.With("has", "have")} {difference} "
                 + $"{other.Name}{reference}. They can't communicate.",
             "Set the same `encrypt` for all agents."
         );

@@ -15,7 +15,8 @@ internal sealed class AgentUsesSystemDirectory : LintRule
                         $"`{written.Key}` is {(NamesFile(written) ? "in " : "")}the {kind} {written.Path}. The "
                             + $"generated install.sh doesn't give the user `{agent.Install.User}` access to this "
                             + $"directory, so Consul refuses to start.",
-                        $"Use a path that only Consul uses, such as {written.WithDirectory(Suggested(written))}."
+                        $"Use a path that only Consul uses, such as {written.WithDirectory(Suggested(written))}.",
+                        condition: "written-directory"
                     );
             var directory = agent.Install.ConfigDir;
             if (StandardDirectories.OwnerOf(directory) == DirectoryOwner.System)
@@ -23,7 +24,8 @@ internal sealed class AgentUsesSystemDirectory : LintRule
                     agent.SpanOf(agent.Install.Source["config_dir"]),
                     $"`config_dir` is the system directory {directory}. The generated install.sh restricts the "
                         + $"permissions of this directory, so other programs can lose access to it.",
-                    "Use a separate directory, such as /etc/consul.d."
+                    "Use a separate directory, such as /etc/consul.d.",
+                    condition: "config-dir"
                 );
         }
     }

@@ -16,7 +16,8 @@ internal sealed class DataInTemporaryDirectory : LintRule
                     server.SpanOf(command),
                     "Servers lose the cluster's data at each restart, because `-dev` keeps it only in memory.",
                     "Remove this line. ConsulGen's own command keeps the data in `data_dir`.",
-                    fileHelp: "Remove `-dev`, and set `data_dir`."
+                    fileHelp: "Remove `-dev`, and set `data_dir`.",
+                    condition: "dev-mode"
                 );
         foreach (var server in topology.Agents.Where(a => a.IsServer))
         {
@@ -28,7 +29,8 @@ internal sealed class DataInTemporaryDirectory : LintRule
                     server.SpanOf(path),
                     $"`data_dir` is in {directory}, which a reboot or a cleanup can clear. Servers would lose the "
                         + $"cluster's data.",
-                    "Use a directory on disk, such as /opt/consul."
+                    "Use a directory on disk, such as /opt/consul.",
+                    condition: "data-dir"
                 );
         }
     }

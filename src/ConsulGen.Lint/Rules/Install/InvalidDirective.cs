@@ -29,7 +29,8 @@ internal sealed class InvalidDirective : LintRule
             report(
                 section.KeySpan,
                 $"systemd ignores the section `{section.Key.Truncate()}`.",
-                Suggestion.Ask(section.Key, Sections) ?? "Use `Unit`, `Service` or `Install`."
+                Suggestion.Ask(section.Key, Sections) ?? "Use `Unit`, `Service` or `Install`.",
+                condition: "section"
             );
             return;
         }
@@ -48,7 +49,8 @@ internal sealed class InvalidDirective : LintRule
             report(
                 directive.KeySpan,
                 $"systemd ignores `{directive.Key}` in the section `{section}`.",
-                $"Move it to `{syntax.Section}`."
+                $"Move it to `{syntax.Section}`.",
+                condition: "directive"
             );
             return;
         }
@@ -57,7 +59,8 @@ internal sealed class InvalidDirective : LintRule
             report(
                 value.Span,
                 $"systemd can't read this value of `{directive.Key}`, and ignores it or a part of it.",
-                $"Write {syntax.Expected}."
+                $"Write {syntax.Expected}.",
+                condition: "systemd-value"
             );
     }
 
@@ -69,13 +72,15 @@ internal sealed class InvalidDirective : LintRule
             report(
                 directive.Value.Span,
                 $"nginx doesn't start, because `{directive.Key}` can't be repeated.",
-                "Write one value instead of a list."
+                "Write one value instead of a list.",
+                condition: "repeated"
             );
         foreach (var value in ListValues(directive).Where(value => !syntax.Accepts(value, directive.Value)))
             report(
                 value.Span,
                 $"nginx doesn't start, because it can't read this value of `{directive.Key}`.",
-                $"Write {syntax.Expected}."
+                $"Write {syntax.Expected}.",
+                condition: "nginx-value"
             );
     }
 

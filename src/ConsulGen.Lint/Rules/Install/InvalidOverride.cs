@@ -46,7 +46,8 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
                 report(
                     entry.KeySpan,
                     "Variables don't belong below `supervisor`, where a missing quote stops all its programs.",
-                    "Move them to the inventory's key `environment`, such as `environment: { GOMAXPROCS: 4 }`."
+                    "Move them to the inventory's key `environment`, such as `environment: { GOMAXPROCS: 4 }`.",
+                    condition: "variables"
                 );
             else
                 CheckWritable(entry, "supervisor", report, () =>
@@ -61,7 +62,8 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
             report(
                 directory.Span,
                 $"`supervisor.conf_dir` is {directory.Text.Truncate()}, but must be an absolute path.",
-                "Use a path such as /etc/supervisor/conf.d."
+                "Use a path such as /etc/supervisor/conf.d.",
+                condition: "conf-dir"
             );
     }
 
@@ -76,7 +78,8 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
                     $"Load balancers have no listener `{entry.Key}`, so these directives have no effect.",
                     $"Use one of {NginxOverrides.Upstream}, "
                         + string.Join(", ", PortName.All.Select(p => p.Name).Order(StringComparer.Ordinal))
-                        + "."
+                        + ".",
+                    condition: "listener"
                 );
     }
 
@@ -93,7 +96,8 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
             report(
                 entry.Value.Span,
                 $"Your setting `{entry.Key}` would break the syntax of the {program} configuration file.",
-                e.Message
+                e.Message,
+                condition: "syntax"
             );
         }
     }

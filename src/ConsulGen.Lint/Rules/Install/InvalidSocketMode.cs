@@ -16,21 +16,24 @@ internal sealed class InvalidSocketMode : ConfigRule
             report(
                 agent.SpanOf(group),
                 "`unix_sockets.group` is a name, but must be the number of a group. Consul refuses to start.",
-                "Use the number that `getent group NAME` shows, in quotes."
+                "Use the number that `getent group NAME` shows, in quotes.",
+                condition: "group-name"
             );
         if (FindLiteral(agent, "user") is { } user && IsOtherUser(agent, user.Text))
             report(
                 agent.SpanOf(user),
                 $"Consul runs as `{agent.Install.User}`, and so can't give its sockets to another user. It refuses to "
                     + $"start.",
-                "Remove `unix_sockets.user`, and open the sockets with `group` and `mode`."
+                "Remove `unix_sockets.user`, and open the sockets with `group` and `mode`.",
+                condition: "owner"
             );
         if (FindLiteral(agent, "mode") is { } mode && !mode.Text.All(IsOctalDigit))
             report(
                 agent.SpanOf(mode),
                 $"`unix_sockets.mode` is \"{mode.Text.Truncate()}\", but must contain only the digits "
                     + $"0 to 7. Consul refuses to start.",
-                "Use a value such as \"0770\"."
+                "Use a value such as \"0770\".",
+                condition: "mode"
             );
     }
 

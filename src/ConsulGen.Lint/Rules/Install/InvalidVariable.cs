@@ -19,14 +19,16 @@ internal sealed partial class InvalidVariable() : LintRule(isConfigurable: false
                 report(
                     entry.KeySpan.SpanOr(agent),
                     $"The value of `{entry.Key.Truncate()}` is a list or a mapping, but a variable must be a text.",
-                    "Use a placeholder that stands for one text or number."
+                    "Use a placeholder that stands for one text or number.",
+                    condition: "collection"
                 );
             // Go has read this variable since 1.19 (runtime/string.go, parseByteCount).
             if (AgentVariable.Find(agent, "GOMEMLIMIT") is { } limit && !MemoryLimit().IsMatch(limit.Text))
                 report(
                     agent.SpanOf(limit.Source),
                     "Consul refuses to start, because `GOMEMLIMIT` isn't a size that Go can read.",
-                    "Write a whole number with B, KiB, MiB, GiB or TiB, such as `512MiB`."
+                    "Write a whole number with B, KiB, MiB, GiB or TiB, such as `512MiB`.",
+                    condition: "memory-limit"
                 );
         }
     }
@@ -37,7 +39,8 @@ internal sealed partial class InvalidVariable() : LintRule(isConfigurable: false
             report(
                 agent.SpanOf(variable.Source),
                 $"ConsulGen can't set `{variable.Name.Truncate()}`, because you provide the agent's service yourself.",
-                "Set it in your service's definition, and write `environment: null` for these hosts."
+                "Set it in your service's definition, and write `environment: null` for these hosts.",
+                condition: "own-service"
             );
         // Another rule reports forbidden characters.
         if (!agent.Install.Supervisor || ForbiddenCharacters.IndexIn(variable.Text, allowLineFeed: false) >= 0)
@@ -51,7 +54,8 @@ internal sealed partial class InvalidVariable() : LintRule(isConfigurable: false
             report(
                 agent.SpanOf(variable.Source),
                 $"supervisor can't pass this value of `{variable.Name.Truncate()}` to the agent unchanged.",
-                e.Message
+                e.Message,
+                condition: "supervisor"
             );
         }
     }

@@ -46,7 +46,8 @@ internal sealed class OverrideImpairsAgent : LintRule
             report(
                 agent.SpanOf(signal!.Value),
                 $"The signal {name} ends Consul without a shutdown, so the other agents see it as failed.",
-                $"Remove `{signal.Key}`. The default is TERM."
+                $"Remove `{signal.Key}`. The default is TERM.",
+                condition: "signal"
             );
     }
 
@@ -57,7 +58,8 @@ internal sealed class OverrideImpairsAgent : LintRule
             report(
                 agent.SpanOf(service["Type"]),
                 "systemd stops the agent after a timeout if it can't join another agent, as after a power failure.",
-                "Remove `Type`."
+                "Remove `Type`.",
+                condition: "notify"
             );
         var sharesTmp = service["PrivateTmp"] is ScalarValue { Text: "false" or "no" or "off" or "0" or "null" };
         if (sharesTmp && agent.IsServer && HasReadOnlyTmp(agent))
@@ -65,7 +67,8 @@ internal sealed class OverrideImpairsAgent : LintRule
                 agent.SpanOf(service["PrivateTmp"]),
                 "Servers can't save or restore snapshots, because `ProtectSystem=strict` makes the host's /tmp "
                     + "read-only.",
-                "Remove `PrivateTmp`."
+                "Remove `PrivateTmp`.",
+                condition: "snapshots"
             );
     }
 
@@ -88,7 +91,8 @@ internal sealed class OverrideImpairsAgent : LintRule
                 agent.SpanOf(variable.Source),
                 $"`{variable.Name}` is for Consul's command line, but it also changes how the agent's watches connect. "
                     + $"A wrong value stops them.",
-                "Remove it, and set it in the script that needs it. For a token, set the watch's `token`."
+                "Remove it, and set it in the script that needs it. For a token, set the watch's `token`.",
+                condition: "variable"
             );
     }
 }

@@ -39,7 +39,8 @@ internal sealed class PathCollision : LintRule
                 second.Sources.Software?.Span ?? second.Span,
                 $"{second.Name} and {first.Name} are on one machine, but one uses {second.Software} and the other "
                     + $"{first.Software}. Load balancers on one machine must use the same program.",
-                $"Set `software: {first.Software}` for both."
+                $"Set `software: {first.Software}` for both.",
+                condition: "other-software"
             );
     }
 
@@ -65,7 +66,8 @@ internal sealed class PathCollision : LintRule
                 $"{hosts} have the same address, {agent.Address}. On one machine, they overwrite each other's files.",
                 $"Correct the address. If they do share a machine, give one of them `port_offset: 10000`, and set "
                     + $"{settings}.",
-                fileHelp: "Give each agent its own address, or its own paths."
+                fileHelp: "Give each agent its own address, or its own paths.",
+                condition: "same-address"
             );
             return;
         }
@@ -74,7 +76,8 @@ internal sealed class PathCollision : LintRule
             agent.Span,
             $"{hosts} are on one machine, and overwrite each other's files. Both use {paths}.",
             $"Set {settings}. `{placeholder}` stands for each host's {meaning}.",
-            fileHelp: "Give each agent its own address, or its own paths."
+            fileHelp: "Give each agent its own address, or its own paths.",
+            condition: "same-files"
         );
     }
 

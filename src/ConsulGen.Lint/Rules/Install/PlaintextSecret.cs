@@ -13,13 +13,15 @@ internal sealed class PlaintextSecret : DeclaredKeyRule
             report(
                 secret.Span,
                 $"The secret {secret.Name} is in plain text, so it would also be in the generated files and in Git.",
-                "Use `env: VARIABLE`, which `consulgen secrets` reads, or `file: PATH` for a file on the host."
+                "Use `env: VARIABLE`, which `consulgen secrets` reads, or `file: PATH` for a file on the host.",
+                condition: "definition"
             );
         foreach (var pair in topology.KvPairs.Where(p => SecretSettings.IsSecret(p.Key.Split('/')[^1], p.Value)))
             report(
                 pair.Span,
                 "The name of this key suggests a secret, but its value would be in the generated files and in Git.",
-                "Remove the key, and write it with `consul kv put`. A deployment leaves such keys alone."
+                "Remove the key, and write it with `consul kv put`. A deployment leaves such keys alone.",
+                condition: "suggested-by-name"
             );
         // Hosts share the map of their level, which is checked once.
         var overrides = ListOverrides(topology).Where(setting => !setting.Map.IsEmpty);
@@ -42,7 +44,8 @@ internal sealed class PlaintextSecret : DeclaredKeyRule
                 value.Span,
                 $"`{visit.Name}` is in plain text, so it would also be in the generated files and in Git.",
                 $"Write `{visit.Entry.Key}: {{ secret: my_secret }}`, and add `my_secret: {{ env: MY_SECRET }}` to "
-                    + $"`secrets`. Put the value into this environment variable when you run `consulgen secrets`."
+                    + $"`secrets`. Put the value into this environment variable when you run `consulgen secrets`.",
+                condition: "secret-key"
             );
         // If Consul defines the keys below this one, the walk visits them too.
         if (!isPlainSecret && key.Children.IsEmpty)
@@ -133,6 +136,7 @@ internal sealed class PlaintextSecret : DeclaredKeyRule
                     "Replace the value with `{ secret: my_secret }`, and add `my_secret: { env: MY_SECRET }` "
                         + "to `secrets`. Put the value into this environment variable when you run `consulgen "
                         + "secrets`.",
-            }
+            },
+            condition: "inside-value"
         );
 }

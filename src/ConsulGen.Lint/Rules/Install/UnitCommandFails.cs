@@ -35,25 +35,29 @@ internal sealed class UnitCommandFails : AgentRule
             report(
                 span,
                 $"`{directive}` passes `{syntax.Truncate()}` to its program as text, because systemd runs no shell.",
-                "Write `/bin/sh -c '…'` around the command."
+                "Write `/bin/sh -c '…'` around the command.",
+                condition: "shell-syntax"
             );
         else if (name == "kill" && !NamesProcess(arguments))
             report(
                 span,
                 $"`{directive}` always fails, because `kill` gets no process.",
-                "Add `$MAINPID`. If a shell's here-document writes the unit, write `\\$MAINPID` there."
+                "Add `$MAINPID`. If a shell's here-document writes the unit, write `\\$MAINPID` there.",
+                condition: "no-process"
             );
         else if (name == "kill" && IsUnsetProcess(arguments[^1]))
             report(
                 span,
                 $"`{directive}` fails, because systemd doesn't set `{arguments[^1].Truncate()}`.",
-                "Write `$MAINPID`."
+                "Write `$MAINPID`.",
+                condition: "unset-variable"
             );
         else if (name == "consul" && arguments is [var typed, ..] && FindSubcommand(typed) is { } meant)
             report(
                 span,
                 $"`{directive}` always fails, because Consul has no command `{typed.Truncate()}`.",
-                $"Did you mean `{meant}`?"
+                $"Did you mean `{meant}`?",
+                condition: "unknown-command"
             );
     }
 

@@ -16,7 +16,8 @@ internal sealed class UnitNeedNotCreated : LintRule
                         + $"deployment creates. The agent doesn't start without it.",
                     need.IsForLog
                         ? "Put the log into a directory such as /var/log/consul, which a deployment creates."
-                        : "Create it on each machine first."
+                        : "Create it on each machine first.",
+                    condition: "path"
                 );
             // Only systemd can give a process a group that its user isn't in.
             if (!agent.Install.Systemd && UnitNeed.FindSocketGroup(agent) is { } group)
@@ -24,7 +25,8 @@ internal sealed class UnitNeedNotCreated : LintRule
                     agent.SpanOf(group.Source),
                     $"Consul exits unless the user `{agent.Install.User}` is in the group {group.Name.Truncate()} of "
                         + $"its sockets, and no deployment adds it.",
-                    $"Run `usermod -aG {group.Name.Truncate()} {agent.Install.User}` on each machine first."
+                    $"Run `usermod -aG {group.Name.Truncate()} {agent.Install.User}` on each machine first.",
+                    condition: "socket-group"
                 );
         }
     }

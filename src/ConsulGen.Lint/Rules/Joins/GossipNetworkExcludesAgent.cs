@@ -33,13 +33,13 @@ internal sealed class GossipNetworkExcludesAgent : LintRule
             var excluded = members
                 .Where(a => Address.IsIP(address(a)) && !networks.Exists(n => Network.Contains(n, address(a))))
                 .ToList();
-            if (excluded.Count > 0)
-                report(
-                    group.First().SpanOf(group.Key),
-                    $"`{key}` doesn't contain the address of {HostList.Summarize(excluded)}. Consul ignores gossip "
-                        + $"from other addresses, so {(excluded.Count == 1 ? "this host" : "these hosts")} can't join.",
-                    $"Add a network that contains {address(excluded[0])} to `{key}`, in CIDR notation."
-                );
+            report.ForHosts(
+                excluded,
+                _ => group.First().SpanOf(group.Key),
+                hosts => $"`{key}` doesn't contain the address of {hosts}. Consul ignores gossip "
+                    + $"from other addresses, so {(hosts.Count == 1 ? "this host" : "these hosts")} can't join.",
+                hosts => $"Add a network that contains {address(hosts.First)} to `{key}`, in CIDR notation."
+            );
         }
     }
 }

@@ -24,7 +24,8 @@ internal sealed class NoJoinAddress : DatacenterRule
                 agents[0].SpanOf(removed),
                 $"No agent of {datacenter.Name} has an address to join. They form a cluster only with `consul join`.",
                 Help,
-                fileHelp: FileHelps.JoinServers
+                fileHelp: FileHelps.JoinServers,
+                condition: "datacenter"
             );
     }
 
@@ -33,12 +34,14 @@ internal sealed class NoJoinAddress : DatacenterRule
     {
         var alone = datacenter.Clients.Where(client => LacksJoinList(client) && !LanJoins.HasOnlyEmptyList(client));
         foreach (var clients in alone.GroupBy(client => client.SpanOf(client.DeclaredConfig["retry_join"])))
-            report(
-                clients.Key,
-                $"There is no address to join for {HostNames.Short(clients.Select(client => client.Name))}. A client "
+            report.ForHosts(
+                clients,
+                _ => clients.Key,
+                hosts => $"There is no address to join for {hosts.Names}. A client "
                     + $"without one stays alone after its next start.",
                 Help,
-                fileHelp: FileHelps.JoinServers
+                fileHelp: FileHelps.JoinServers,
+                condition: "clients"
             );
     }
 

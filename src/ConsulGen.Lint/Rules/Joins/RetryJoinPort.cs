@@ -47,7 +47,8 @@ internal sealed class RetryJoinPort : LintRule
                 client.SpanOf(onlyEntry),
                 $"Cloud discovery finds only addresses, so clients try their own port {client.Ports[Lan.Port]}. "
                     + $"But the servers listen for gossip on {ports[0]}.",
-                "Use the same `ports.serf_lan` on servers and clients."
+                "Use the same `ports.serf_lan` on servers and clients.",
+                condition: "cloud-join"
             );
         }
     }
@@ -76,7 +77,8 @@ internal sealed class RetryJoinPort : LintRule
                     item.Span,
                     problem.Message,
                     $"{help} Or remove `{joining.List}`, and ConsulGen generates the list.",
-                    fileHelp: help
+                    fileHelp: help,
+                    condition: "entry"
                 );
             }
     }

@@ -28,7 +28,8 @@ internal sealed class RetryJoinUnreachable : LintRule
                     $"This agent never joins {datacenter.Name}. Its `retry_join` lists no other agent of "
                         + $"{datacenter.Name}, and no other agent lists this one.",
                     "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers.",
-                    fileHelp: FileHelps.JoinServers
+                    fileHelp: FileHelps.JoinServers,
+                    condition: "agent"
                 );
     }
 
@@ -42,7 +43,8 @@ internal sealed class RetryJoinUnreachable : LintRule
                     + $"on all of them.",
                 "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers. If you want to run "
                     + "`consul join` yourself instead, write `retry_join: null`.",
-                fileHelp: FileHelps.JoinServers
+                fileHelp: FileHelps.JoinServers,
+                condition: "datacenter"
             );
     }
 
@@ -60,7 +62,8 @@ internal sealed class RetryJoinUnreachable : LintRule
                 $"This agent never joins {agent.Datacenter}. {resolver} asks the agent itself for the names in "
                     + $"`retry_join`, and the agent can answer only after it has joined.",
                 "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers.",
-                fileHelp: FileHelps.JoinServers
+                fileHelp: FileHelps.JoinServers,
+                condition: "consul-dns"
             );
     }
 

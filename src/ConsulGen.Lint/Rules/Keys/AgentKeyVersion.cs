@@ -24,14 +24,16 @@ internal sealed class AgentKeyVersion : DeclaredKeyRule
                     + $"{key.Since.FirstAfter(visit.Version)}.",
                 OlderSpelling(key, visit.Entry.Value, visit.Version),
                 KeyRenames.FindFix(visit.Entry.KeySpan, topology),
-                cause: visit.Name
+                cause: visit.Name,
+                condition: "too-new"
             );
         else
             report(
                 visit.Entry.KeySpan,
                 $"Consul {visit.Version} refuses to start, because `{visit.Name}` was removed in Consul {key.Removed}.",
                 key.ReplacementFor(visit.Version)?.Advice ?? "Remove it.",
-                cause: visit.Name
+                cause: visit.Name,
+                condition: "removed"
             );
         return false;
     }

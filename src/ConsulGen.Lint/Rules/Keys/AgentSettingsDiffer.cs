@@ -157,8 +157,9 @@ internal sealed class AgentSettingsDiffer : LintRule
             let server = majority.FirstOrDefault(s => IsComparable(agent, s))
             where server is not null
             select (Agent: agent, Server: server);
-        foreach (var (agent, server) in differences.DistinctBy(d => (d.Agent.IsServer, setting.Meaning(d.Agent))))
+        foreach (var alike in differences.GroupBy(d => (d.Agent.IsServer, setting.Meaning(d.Agent))))
         {
+            var (agent, server) = alike.First();
             var span = agent.SpanOf(setting.Value(agent));
             var other = server.SpanOf(setting.Value(server));
             // If no server sets the key, each defaults to its own datacenter. That case gets a message of its own.
@@ -169,18 +170,22 @@ internal sealed class AgentSettingsDiffer : LintRule
                     "Each datacenter is its own primary, because no server sets `primary_datacenter`. They share "
                         + "neither ACLs nor the CA of the service mesh.",
                     "For a new cluster, set it to the same value on all servers. In a running one, that replaces "
-                        + "the CA and ACLs of the other datacenters, so you may prefer to ignore this finding."
+                        + "the CA and ACLs of the other datacenters, so you may prefer to ignore this finding.",
+                    condition: "no-primary"
                 );
                 return;
             }
 
             var isOverWan = agent.Datacenter != server.Datacenter;
-            report(
-                span,
-                $"Agents disagree about `{setting.Path}`. {Describe(agent, isOverWan)}, but "
+            report.ForHosts(
+                alike.Select(difference => difference.Agent),
+                one => one.SpanOf(setting.Value(one)),
+                hosts => $"Agents disagree about `{setting.Path}`. {Describe(hosts.First, isOverWan)}, but "
                     + $"{Describe(server, isOverWan)}{(other == span ? "" : $" (see {other.Describe(span)})")}. "
                     + $"{setting.Consequence}",
-                $"Set `{setting.Path}` to the same value on {(agent.IsServer ? "all servers" : "servers and clients")}."
+                $"Set `{setting.Path}` to the same value on "
+                    + $"{(agent.IsServer ? "all servers" : "servers and clients")}.",
+                condition: setting.Path
             );
         }
 

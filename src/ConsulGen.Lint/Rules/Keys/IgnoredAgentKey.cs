@@ -26,7 +26,8 @@ internal sealed class IgnoredAgentKey : DeclaredKeyRule
                     report(
                         entry.KeySpan.SpanOr(agent),
                         $"`{key}` has no effect without `{required}`.",
-                        $"Set `{required}`, or remove `{key}`."
+                        $"Set `{required}`, or remove `{key}`.",
+                        condition: "needs-other-key"
                     );
             }
     }
@@ -39,10 +40,16 @@ internal sealed class IgnoredAgentKey : DeclaredKeyRule
             report(
                 visit.Entry.KeySpan,
                 $"The key `{visit.Name}` has no effect, because it is internal and Consul overwrites it.",
-                "Remove it."
+                "Remove it.",
+                condition: "internal"
             );
         else if (key.WithoutEffectSince is { } since && visit.Version >= since)
-            report(visit.Entry.KeySpan, $"`{visit.Name}` has no effect since Consul {since}.", "Remove it.");
+            report(
+                visit.Entry.KeySpan,
+                $"`{visit.Name}` has no effect since Consul {since}.",
+                "Remove it.",
+                condition: "since-version"
+            );
         else
             return true;
         return false;

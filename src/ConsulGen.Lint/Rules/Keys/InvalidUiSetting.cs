@@ -16,7 +16,8 @@ internal sealed class InvalidUiSetting : AgentRule
                 agent.SpanOf(directory),
                 "Consul refuses to start, because the built-in UI is enabled, and a directory with a custom UI is "
                     + "also set.",
-                "Remove the setting for the directory (`ui_config.dir` or `ui_dir`), or disable the built-in UI."
+                "Remove the setting for the directory (`ui_config.dir` or `ui_dir`), or disable the built-in UI.",
+                condition: "two-uis"
             );
         // Consul 1.6.5 ignores a path in a file.
         if (agent.Version.Has(Feature.UiContentPathInFile))
@@ -57,7 +58,8 @@ internal sealed class InvalidUiSetting : AgentRule
                     template.KeySpan.SpanOr(agent),
                     $"Consul refuses to start, because the name `{template.Key.Truncate()}` in "
                         + $"`ui_config.dashboard_url_templates` {problem}.",
-                    "Use only lower-case letters, digits, `_` and `-` in the name."
+                    "Use only lower-case letters, digits, `_` and `-` in the name.",
+                    condition: "template-name"
                 );
             CheckEach(
                 "dashboard_url_templates." + template.Key,
@@ -77,7 +79,12 @@ internal sealed class InvalidUiSetting : AgentRule
                 if (value.Kind != ScalarKind.String || value.HasPlaceholders || meansDefault)
                     continue;
                 if (findProblem(value.Text) is { } problem)
-                    report(agent.SpanOf(value), $"Consul refuses to start, because `{prefix}{key}` {problem}.", help);
+                    report(
+                        agent.SpanOf(value),
+                        $"Consul refuses to start, because `{prefix}{key}` {problem}.",
+                        help,
+                        condition: "value"
+                    );
             }
         }
     }

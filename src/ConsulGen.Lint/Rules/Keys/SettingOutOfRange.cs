@@ -23,7 +23,8 @@ internal sealed class SettingOutOfRange : AgentKeyRule
             visit.Path == ListenerPort
                 ? $"Set it to {expected}."
                 : $"Set it to {expected}, or remove the key to use the default.",
-            cause: value.Text
+            cause: value.Text,
+            condition: "range"
         );
     }
 
@@ -38,7 +39,8 @@ internal sealed class SettingOutOfRange : AgentKeyRule
                 report(
                     agent.SpanOf(time),
                     $"The `service_ttl` of `{entry.Key.Truncate()}` isn't a duration. Consul refuses to start.",
-                    "Add a number with a unit, such as 10s."
+                    "Add a number with a unit, such as 10s.",
+                    condition: "service-ttl"
                 );
     }
 

@@ -36,7 +36,8 @@ internal sealed class UnknownAgentKey : DeclaredKeyRule
                 $"`{visit.Name}` should be `{close}`. Consul accepts both, but if both are set, it ignores "
                     + $"`{visit.Name}`.",
                 $"Rename the key to `{close}`.",
-                visit.Rename(close)
+                visit.Rename(close),
+                condition: "spelling"
             );
         else
             ReportUnknown();
@@ -54,7 +55,8 @@ internal sealed class UnknownAgentKey : DeclaredKeyRule
                 help,
                 fix,
                 mayBeNew: visit.IsNewerConsul && !isTypo,
-                fileHelp: IsInventoryKey(visit) && close is null ? "Remove it." : null
+                fileHelp: IsInventoryKey(visit) && close is null ? "Remove it." : null,
+                condition: "unknown"
             );
         }
     }

@@ -11,11 +11,12 @@ internal sealed class BackendOnLoopback : LintRule
         {
             var (balancer, listener) = agents.Key;
             var name = listener.Name.Name;
-            report(
-                listener.Span,
-                $"The load balancer {balancer.Name} can't reach the `{name}` port of "
-                    + $"{HostList.Summarize([.. agents])}, because that port listens on "
-                    + $"{Listening.Describe(agents.First(), name)}.",
+            report.ForHosts(
+                agents,
+                _ => listener.Span,
+                hosts => $"The load balancer {balancer.Name} can't reach the `{name}` port of "
+                    + $"{hosts}, because that port listens on "
+                    + $"{Listening.Describe(hosts.First, name)}.",
                 ReferenceEquals(listener, balancer.SiteRoute)
                     ? $"Set `ui: true` on the {listener.Role.Key}. This opens their API to the network, so protect it "
                         + "with ACLs or `firewall: nftables`."

@@ -13,14 +13,15 @@ internal sealed class ConnectionLimitBehindProxy : LintRule
         // Load balancers of a group share the list.
         foreach (var limited in listeners.DistinctBy(l => l.Key.Listener.Span))
         {
-            var agents = limited.Select(c => c.Agent).ToList();
-            report(
-                limited.Key.Listener.Span,
-                $"This load balancer can open only {limited.First().Limit} connections to each agent "
-                    + $"({HostList.Summarize(agents)}). All its users share this limit, because agents see only the "
+            report.ForHosts(
+                limited.Select(c => c.Agent),
+                _ => limited.Key.Listener.Span,
+                hosts => $"This load balancer can open only {limited.First().Limit} connections to each agent "
+                    + $"({hosts}). All its users share this limit, because agents see only the "
                     + $"load balancer's address.",
                 $"On these hosts, raise `agent.limits.http_max_conns_per_client` to what all users need, such as "
-                    + $"1000."
+                    + $"1000.",
+                condition: "listener"
             );
         }
 
@@ -32,13 +33,15 @@ internal sealed class ConnectionLimitBehindProxy : LintRule
             where connection is { Limit: not null, LimitSetting: null }
             group connection by agent.Site!.Span;
         foreach (var limited in sites)
-            report(
-                limited.Key,
-                $"This site can open only {limited.First().Limit} connections to its agent "
-                    + $"({HostList.Summarize([.. limited.Select(c => c.Agent)])}). All its users share this limit "
+            report.ForHosts(
+                limited.Select(c => c.Agent),
+                _ => limited.Key,
+                hosts => $"This site can open only {limited.First().Limit} connections to its agent "
+                    + $"({hosts}). All its users share this limit "
                     + $"with the programs on the host, because the agent sees only one address.",
                 $"Beside `site`, set `agent.limits.http_max_conns_per_client` to the total that all users need, such "
-                    + $"as 1000."
+                    + $"as 1000.",
+                condition: "site"
             );
     }
 }

@@ -33,7 +33,8 @@ internal sealed class NginxRefusesDirective : LintRule
                             + "for TCP and UDP streams."
                         : $"nginx doesn't start, because `{directive.Key}` doesn't work in "
                             + $"{(ofUpstream ? "an `upstream`" : "a `server`")} block.",
-                    Help(directive.Key, places)
+                    Help(directive.Key, places),
+                    condition: "directive"
                 );
             }
     }
@@ -47,7 +48,8 @@ internal sealed class NginxRefusesDirective : LintRule
             report(
                 value.Span,
                 $"nginx doesn't start, because `{directive.Key}` has no parameter `{name.Truncate()}` in streams.",
-                Suggestion.Ask(name, known) ?? $"Use only these parameters: {string.Join(", ", known)}."
+                Suggestion.Ask(name, known) ?? $"Use only these parameters: {string.Join(", ", known)}.",
+                condition: "parameter"
             );
     }
 
@@ -64,7 +66,12 @@ internal sealed class NginxRefusesDirective : LintRule
                 _ => value.Text,
             };
             if (arguments is not null && NginxArguments.FindProblem(directive.Key, arguments) is { } found)
-                report(value.Span, $"nginx doesn't start, because `{directive.Key}` {found.Problem}.", found.Help);
+                report(
+                    value.Span,
+                    $"nginx doesn't start, because `{directive.Key}` {found.Problem}.",
+                    found.Help,
+                    condition: "arguments"
+                );
         }
     }
 

@@ -18,10 +18,15 @@ internal sealed class NginxVersionRequired : LintRule
                     continue;
                 var context = ofUpstream ? NginxContext.Upstream : NginxContext.Server;
                 if (NginxDirectives.FindRequirement(directive.Key, context) is { } required)
-                    report(directive.KeySpan, Describe($"`{directive.Key}`", required), Help);
+                    report(directive.KeySpan, Describe($"`{directive.Key}`", required), Help, condition: "directive");
                 foreach (var (name, value) in NginxParameters.List(directive))
                     if (NginxParameters.FindRequirement(directive.Key, name) is { } build)
-                        report(value.Span, Describe($"The parameter `{name}` of `{directive.Key}`", build), Help);
+                        report(
+                            value.Span,
+                            Describe($"The parameter `{name}` of `{directive.Key}`", build),
+                            Help,
+                            condition: "parameter"
+                        );
             }
     }
 

@@ -22,7 +22,8 @@ internal sealed class RestrictionBypassed : LintRule
                         path.Span,
                         $"Anyone can use the API through this site, although `ui.allow` of {path.Agent.Name} "
                             + $"restricts it.",
-                        "Give `site.allow` the same networks. To open the site to everyone, set it to `[0.0.0.0/0]`."
+                        "Give `site.allow` the same networks. To open the site to everyone, set it to `[0.0.0.0/0]`.",
+                        condition: "site"
                     );
         }
     }
@@ -51,7 +52,8 @@ internal sealed class RestrictionBypassed : LintRule
             path.Span,
             $"`{(isForUi ? "ui" : "prometheus")}` opens {path.Describe()} to every network, so anyone can get around "
                 + $"`{restriction}`.",
-            $"{fix} To leave the port open on purpose, set `agent.addresses.{path.Port}: 0.0.0.0`."
+            $"{fix} To leave the port open on purpose, set `agent.addresses.{path.Port}: 0.0.0.0`.",
+            condition: "open-port"
         );
     }
 
@@ -72,7 +74,8 @@ internal sealed class RestrictionBypassed : LintRule
             $"Anyone can use the API through {path.Describe()}, and so get around `{restriction}`.",
             $"Remove this listener{(balancer.Site is null ? "" : ", which the site doesn't need")}. Or name its "
                 + $"callers on the load balancers: `firewall: {{ {tool}allow: {{ {path.Port}: [10.9.0.0/16] }} }}`. "
-                + $"`[any]` opens it to everyone."
+                + $"`[any]` opens it to everyone.",
+            condition: "listener"
         );
     }
 

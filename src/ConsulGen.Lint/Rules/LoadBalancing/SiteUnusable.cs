@@ -13,7 +13,7 @@ internal sealed class SiteUnusable : LintRule
             if (host.Site is not { } site)
                 continue;
             if (FindObstacle(host, site) is var (problem, help))
-                report(site.Span, problem, help);
+                report(site.Span, problem, help, condition: "setting");
             CheckOtherSites(host, site, topology, report);
             CheckFirewalls(host, site, topology, report);
         }
@@ -77,7 +77,8 @@ internal sealed class SiteUnusable : LintRule
                     report(
                         site.Span,
                         $"{host.DescribeWith(earlier)} are on one machine, and their sites {conflict} on port {port}.",
-                        "Give each site its own `server_name`, or its own port with `listen`."
+                        "Give each site its own `server_name`, or its own port with `listen`.",
+                        condition: "shared-port"
                     );
         }
     }
@@ -108,7 +109,8 @@ internal sealed class SiteUnusable : LintRule
                         site.SpanOf("listen"),
                         $"The firewall of {owner.Name} would block port {port} for all sites, because that is also "
                             + $"Consul's port for `{open.Name}`.",
-                        "Set `listen` to another port, or move Consul's port."
+                        "Set `listen` to another port, or move Consul's port.",
+                        condition: "firewall"
                     );
         }
     }

@@ -28,7 +28,8 @@ internal sealed class VipUnusable : LintRule
                 balancers[0].Vip!.Span,
                 $"The virtual IP {vip} is already the address of {owner.Name}, so connections can reach the "
                     + $"wrong machine.",
-                "Set `vip` to an address that no host has."
+                "Set `vip` to an address that no host has.",
+                condition: "taken"
             );
         var mismatch = balancers.Find(b => b.Address.Length > 0 && Address.IsIPv4(b.Address) != Address.IsIPv4(vip));
         if (mismatch is not null)
@@ -36,7 +37,8 @@ internal sealed class VipUnusable : LintRule
                 mismatch.AddressSpan,
                 $"keepalived doesn't start on {mismatch.Name}, because its address "
                     + $"{mismatch.Address.Truncate()} and the `vip` {vip} have different IP versions.",
-                "Use IPv4 for both the host and the `vip`, or IPv6 for both."
+                "Use IPv4 for both the host and the `vip`, or IPv6 for both.",
+                condition: "ip-version"
             );
     }
 
@@ -49,7 +51,8 @@ internal sealed class VipUnusable : LintRule
             secret.Span,
             $"keepalived can't read `{VipPassword.Name}`, because this secret isn't a file on the host.",
             $"Put the password into a file on each load balancer. In `secrets`, write its path, such as "
-                + $"`{VipPassword.Name}: {{ file: /etc/keepalived/password }}`."
+                + $"`{VipPassword.Name}: {{ file: /etc/keepalived/password }}`.",
+            condition: "password"
         );
     }
 }

@@ -9,7 +9,7 @@ internal sealed class LookupFindsNothing : LintRule
     {
         foreach (var lookup in EmptyLookups.Find(topology))
             if (SuggestFix(lookup, topology) is { } help)
-                report(lookup.Span, EmptyLookups.Describe(lookup, topology), help);
+                report(lookup.Span, EmptyLookups.Describe(lookup, topology), help, condition: "lookup");
 
         var owners = topology.Effects.Lookups.Where(lookup => lookup.Kind is LookupKind.Query or LookupKind.Upstream);
         foreach (var lookup in owners.Where(lookup => HasEmptyFailover(lookup.Answer)).DistinctBy(l => l.Span))
@@ -17,7 +17,8 @@ internal sealed class LookupFindsNothing : LintRule
                 lookup.Span,
                 $"The failover of {lookup.Describe(topology)} finds nothing, because "
                     + $"{lookup.Answer.Failovers[0].Reason}.",
-                "Add an instance there, or change the targets in `failover`."
+                "Add an instance there, or change the targets in `failover`.",
+                condition: "failover"
             );
     }
 

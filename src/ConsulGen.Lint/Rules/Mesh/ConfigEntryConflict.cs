@@ -79,7 +79,8 @@ public sealed class ConfigEntryConflict : LintRule
                 entry.Map.Span,
                 $"The {WrittenEntry.Describe(entry)} is also defined in `config_entries.bootstrap` at {place}, with "
                     + $"different settings. This entry overwrites the bootstrap entry.",
-                "Remove one of the two definitions."
+                "Remove one of the two definitions.",
+                condition: "bootstrap"
             );
         }
     }
@@ -111,7 +112,8 @@ public sealed class ConfigEntryConflict : LintRule
                         place,
                         $"Consul ignores this {what}, because it is already defined at "
                             + $"{former.Span.SpanOr(agent).Describe(place)}.",
-                        "Merge the two entries into one."
+                        "Merge the two entries into one.",
+                        condition: "duplicate"
                     );
                 continue;
             }
@@ -125,7 +127,8 @@ public sealed class ConfigEntryConflict : LintRule
                     place,
                     $"{refusal}, because the {other} at "
                         + $"{gateway.Map.Span.SpanOr(agent).Describe(place)} has the same name.",
-                    "Rename one of them."
+                    "Rename one of them.",
+                    condition: "same-name"
                 );
                 continue;
             }
@@ -137,7 +140,7 @@ public sealed class ConfigEntryConflict : LintRule
                 // The router, splitter and resolver of a service share their problem, so only the first is reported.
                 var chain = IsInDiscoveryChain(entry) ? entry.Text("name") : null;
                 if (chain is null || !chains.Contains(chain))
-                    report(place, $"{refusal}, because {found.Problem}.", found.Help);
+                    report(place, $"{refusal}, because {found.Problem}.", found.Help, condition: "other-entry");
                 if (chain is not null)
                     chains.Add(chain);
                 continue;
@@ -149,7 +152,8 @@ public sealed class ConfigEntryConflict : LintRule
                 report(
                     place,
                     $"{refusal}, because it comes before entries that it needs.",
-                    "Write proxy-defaults and service-defaults first, then resolvers, splitters and routers."
+                    "Write proxy-defaults and service-defaults first, then resolvers, splitters and routers.",
+                    condition: "order"
                 );
         }
     }

@@ -99,7 +99,8 @@ internal sealed class ConfigEntryKey : LintRule
                 "a mapping" => $"Write keys with values: `{key.Name}: {{ key: value }}`.",
                 "a list of mappings" => $"Write a list whose items have keys: `{key.Name}: [{{ key: value }}]`.",
                 _ => $"Use {wanted}.",
-            }
+            },
+            condition: "type"
         );
     }
 
@@ -109,7 +110,8 @@ internal sealed class ConfigEntryKey : LintRule
             $"{written.Refusal}, because Consul {written.Agent.Version} doesn't support the key `{key.Name}` in "
                 + $"{KindOf(key)} entries.",
             $"Remove it, or upgrade to Consul {key.Since.FirstAfter(written.Agent.Version)} or later.",
-            cause: key.Name
+            cause: key.Name,
+            condition: "version"
         );
 
     private static void ReportUnderscores(WrittenEntry written, Entry entry, EntryKey key, Report report)
@@ -119,7 +121,8 @@ internal sealed class ConfigEntryKey : LintRule
             entry.KeySpan.SpanOr(written.Agent),
             $"{written.Refusal}, because Consul {written.Agent.Version} doesn't allow underscores in `{key.Name}`.",
             $"Write `{joined}`.",
-            cause: key.Name
+            cause: key.Name,
+            condition: "underscores"
         );
     }
 
@@ -134,7 +137,8 @@ internal sealed class ConfigEntryKey : LintRule
                 $"{written.Refusal}, because `{field.Path.Truncate(80)}` is not a valid key in {field.Kind} entries.",
                 field.SimilarKey is { } similar
                     ? $"Did you mean `{similar}`?"
-                    : $"Remove it. The valid keys are {string.Join(", ", field.ValidKeys)}."
+                    : $"Remove it. The valid keys are {string.Join(", ", field.ValidKeys)}.",
+                condition: "unknown"
             );
     }
 
@@ -143,7 +147,8 @@ internal sealed class ConfigEntryKey : LintRule
             entry.KeySpan.SpanOr(written.Agent),
             $"{written.Refusal}, because `{entry.Key.Truncate()}` in {kind} entries needs Consul Enterprise.",
             $"Remove it. If you run Enterprise, set `consul.version: \"{written.Agent.Version}+ent\"`.",
-            fileHelp: FileHelps.RemoveEnterpriseKey
+            fileHelp: FileHelps.RemoveEnterpriseKey,
+            condition: "enterprise"
         );
 
     private static string KindOf(EntryKey key) => key.Path[..key.Path.IndexOf('.', StringComparison.Ordinal)];

@@ -23,7 +23,8 @@ internal sealed class InvalidConfigEntry : LintRule
             report(
                 place,
                 $"{refusal}, because it has no kind.",
-                $"Set `kind` to one of {string.Join(", ", known)}."
+                $"Set `kind` to one of {string.Join(", ", known)}.",
+                condition: "no-kind"
             );
         else if (!known.Contains(word))
             report(
@@ -34,20 +35,23 @@ internal sealed class InvalidConfigEntry : LintRule
                     ? $"Use Consul {(next.IsEnterprise ? "Enterprise " : "")}{next} or later, or remove this entry."
                     : Suggestion.Ask(word, known) ?? $"Use one of {string.Join(", ", known)}.",
                 mayBeNew: agent.Version.IsNewerThanKnown && !IsKnownKind(word),
-                cause: word
+                cause: word,
+                condition: "unknown-kind"
             );
         else if (NeedsName(word, agent.Version) && entry["name"] is null or ScalarValue { Text: "" })
             report(
                 place,
                 $"{refusal}, because it has no name.",
-                "Set `name` to the name of the service."
+                "Set `name` to the name of the service.",
+                condition: "no-name"
             );
         else if (word == "proxy-defaults" && !AcceptsProxyDefaultsName(entry["name"], agent.Version))
             report(
                 place,
                 $"{refusal}, because Consul {agent.Version} needs the name `global` for a proxy-defaults entry.",
                 "Write `name: global`.",
-                cause: "name"
+                cause: "name",
+                condition: "proxy-defaults-name"
             );
         else if (word == "exported-services" && !agent.Version.IsEnterprise)
             CheckExportsInCommunityEdition(written, report);
@@ -62,13 +66,15 @@ internal sealed class InvalidConfigEntry : LintRule
                 $"{refusal}, because Consul {agent.Version} supports exported-services entries only in the Enterprise "
                     + $"edition.",
                 "Use Consul 1.13 or later, or remove this entry.",
-                cause: "kind"
+                cause: "kind",
+                condition: "datacenter"
             );
         else if (entry["name"] is not (ScalarValue { Text: "default" } or SecretValue))
             report(
                 entry.Map.Span.SpanOr(agent),
                 $"{refusal}, because the community edition needs the name `default` for an exported-services entry.",
-                "Write `name: default`."
+                "Write `name: default`.",
+                condition: "enterprise-name"
             );
     }
 

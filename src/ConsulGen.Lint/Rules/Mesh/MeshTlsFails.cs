@@ -22,7 +22,8 @@ internal sealed class MeshTlsFails : MeshRule
                     $"Each call through the service mesh fails, because with Consul {old.Version}, Envoy's highest "
                         + $"version for outgoing calls stays TLS 1.2.",
                     $"Add `tls_max_version: {Tls13}` to `tls.outgoing`.",
-                    cause: "tls_min_version"
+                    cause: "tls_min_version",
+                    condition: "max-version"
                 );
         }
     }
@@ -34,7 +35,8 @@ internal sealed class MeshTlsFails : MeshRule
             report(
                 agent.SpanOf(outgoing["ecdh_curves"]),
                 "Calls through the service mesh fail with TLS 1.2, because its certificates need the curve P-256.",
-                $"Add `P-256` to `ecdh_curves`, or set `tls_min_version` and `tls_max_version` to `{Tls13}`."
+                $"Add `P-256` to `ecdh_curves`, or set `tls_min_version` and `tls_max_version` to `{Tls13}`.",
+                condition: "cipher-suites"
             );
     }
 

@@ -53,7 +53,8 @@ internal sealed class UpstreamDenied : MeshRule
             denied[0].Span,
             $"{called.Truncate()} rejects connections from {caller.Truncate()}, because {reason}.",
             help,
-            objects: [new(ObjectKind.Caller, caller), new(ObjectKind.Service, called)]
+            objects: [new(ObjectKind.Caller, caller), new(ObjectKind.Service, called)],
+            condition: "rejected"
         );
     }
 
@@ -72,10 +73,20 @@ internal sealed class UpstreamDenied : MeshRule
             var called = name.Truncate();
             var start = "Traefik can't call this service through the mesh";
             if (!apps.Exists(app => app.Settings.Flag("mesh") is true))
-                report(span, $"{start}, because it gets no certificate.", "Set `mesh: true` for the app `traefik`.");
+                report(
+                    span,
+                    $"{start}, because it gets no certificate.",
+                    "Set `mesh: true` for the app `traefik`.",
+                    condition: "no-certificate"
+                );
             var intention = topology.Effects.IntentionsIn(datacenter).For("traefik", name);
             if (intention.Allows is false && InventoryScope.ShowsAllObjects(topology))
-                report(span, $"{start}, because no intention lets it in.", SuggestIntention("traefik", called));
+                report(
+                    span,
+                    $"{start}, because no intention lets it in.",
+                    SuggestIntention("traefik", called),
+                    condition: "no-intention"
+                );
         }
     }
 

@@ -17,7 +17,8 @@ internal sealed class AlertWithoutMetric : LintRule
                 monitoring.AlertsSpan,
                 $"Alerts are unreliable, because `scrape_interval` is {monitoring.ScrapeInterval}, and Prometheus "
                     + $"ignores values that are older than 5 minutes.",
-                "Set `scrape_interval` to 1 minute or less."
+                "Set `scrape_interval` to 1 minute or less.",
+                condition: "interval"
             );
         foreach (var agent in topology.DistinctAgents.Where(monitoring.Scrapes))
         {
@@ -26,7 +27,8 @@ internal sealed class AlertWithoutMetric : LintRule
                 report(
                     agent.SpanOf(watch["enabled"]),
                     "`telemetry.certificate` is off, so no alert warns you before certificates expire.",
-                    "Remove `enabled: false`."
+                    "Remove `enabled: false`.",
+                    condition: "certificates"
                 );
         }
         foreach (var server in topology.DistinctAgents.Where(a => a.IsServer))
@@ -38,7 +40,8 @@ internal sealed class AlertWithoutMetric : LintRule
                         + $"ConsulSlowCommit never fire.",
                     $"Use a Consul release before {Feature.RaftMetricsMissing.Since}, or test whether "
                         + $"{Feature.RaftMetricsMissing.Until} has the metrics again. If you don't need these alerts, "
-                        + $"add `alert-without-metric: \"your reason\"` to `lint.ignore`."
+                        + $"add `alert-without-metric: \"your reason\"` to `lint.ignore`.",
+                    condition: "raft"
                 );
         }
 
@@ -63,7 +66,8 @@ internal sealed class AlertWithoutMetric : LintRule
             report(
                 agents.Key,
                 $"`telemetry` filters out metrics, so these alerts stay silent or fire falsely: {alerts}.",
-                $"Add `{rules}` to `telemetry.prefix_filter`, in place of any `-` rule with the same name."
+                $"Add `{rules}` to `telemetry.prefix_filter`, in place of any `-` rule with the same name.",
+                condition: "filtered"
             );
         }
     }

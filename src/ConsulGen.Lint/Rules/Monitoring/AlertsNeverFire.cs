@@ -15,7 +15,8 @@ internal sealed class AlertsNeverFire : LintRule
             report(
                 monitoring.AlertsSpan,
                 "No alert about Consul itself ever fires, because Prometheus doesn't scrape the agents.",
-                "Set `prometheus.scrape_agents: true`, or remove `alerts`."
+                "Set `prometheus.scrape_agents: true`, or remove `alerts`.",
+                condition: "not-scraped"
             );
             return;
         }
@@ -26,7 +27,8 @@ internal sealed class AlertsNeverFire : LintRule
                     server.SpanOf(prefix),
                     $"Alerts don't work, because they need metrics that begin with `consul`, but `metrics_prefix` is "
                         + $"`{prefix.Text.Truncate()}`.",
-                    "Remove `metrics_prefix`, or remove `prometheus.alerts`."
+                    "Remove `metrics_prefix`, or remove `prometheus.alerts`.",
+                    condition: "prefix"
                 );
     }
 }

@@ -15,7 +15,8 @@ internal sealed class CheckNotProbed : LintRule
                 blackbox.Span,
                 "The blackbox exporter probes nothing, because no service has an HTTP or TCP check that another "
                     + "machine can reach.",
-                "Use `${address}` in place of a loopback address in the checks, or remove `blackbox`."
+                "Use `${address}` in place of a loopback address in the checks, or remove `blackbox`.",
+                condition: "no-probe"
             );
         foreach (var probe in probes.Where(probe => probe.Obstacle is not null).DistinctBy(probe => probe.Span))
             report(
@@ -23,7 +24,8 @@ internal sealed class CheckNotProbed : LintRule
                 $"The blackbox exporter doesn't probe this check of `{probe.Service.Truncate()}`, because "
                     + $"{probe.Obstacle}.",
                 "To get an alert for this service, scrape it with one of `jobs`, or add a plain check of a fixed "
-                    + "address."
+                    + "address.",
+                condition: "obstacle"
             );
     }
 }

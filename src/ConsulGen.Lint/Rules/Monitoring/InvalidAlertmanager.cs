@@ -14,13 +14,19 @@ internal sealed class InvalidAlertmanager() : LintRule(isConfigurable: false)
             var addresses = ListAddresses(alertmanager).ToList();
             foreach (var address in addresses)
                 if (FindProblem(address.Text, requiresPort: alertmanager is not MapValue) is var (problem, help))
-                    report(address.Span, $"No alert reaches this Alertmanager, because its address {problem}.", help);
+                    report(
+                        address.Span,
+                        $"No alert reaches this Alertmanager, because its address {problem}.",
+                        help,
+                        condition: "address"
+                    );
 
             if (alertmanager is MapValue map && addresses.Count == 0 && !HasDiscovery(map))
                 report(
                     map.Span,
                     "No alert reaches this Alertmanager, because it has no address.",
-                    "Add `static_configs: [{ targets: [\"HOST:9093\"] }]`."
+                    "Add `static_configs: [{ targets: [\"HOST:9093\"] }]`.",
+                    condition: "no-address"
                 );
         }
     }

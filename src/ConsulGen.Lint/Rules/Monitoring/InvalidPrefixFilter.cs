@@ -20,7 +20,8 @@ internal sealed class InvalidPrefixFilter : LintRule
                         filter.Text.Length == 0
                             ? "Remove it."
                             : $"Write `+{filter.Text.Truncate()}` to keep these metrics, or "
-                                + $"`-{filter.Text.Truncate()}` to drop them."
+                                + $"`-{filter.Text.Truncate()}` to drop them.",
+                        condition: "no-sign"
                     );
     }
 
@@ -35,7 +36,8 @@ internal sealed class InvalidPrefixFilter : LintRule
                     agent.SpanOf(filter),
                     $"The filter `{filter.Text.Truncate()}` matches no metric, because it has the "
                         + $"spelling of Prometheus.",
-                    "Use Consul's names with dots, such as `consul.rpc.server.call`."
+                    "Use Consul's names with dots, such as `consul.rpc.server.call`.",
+                    condition: "spelling"
                 );
     }
 

@@ -18,13 +18,15 @@ internal sealed class InvalidScrapeJob : LintRule
                 report(
                     job.Span,
                     $"ConsulGen already generates a scrape job with the name `{job.Name}` for this inventory.",
-                    "Rename this job."
+                    "Rename this job.",
+                    condition: "name"
                 );
             foreach (var name in job.Datacenters.ExceptBy(datacenters, d => d.Text, StringComparer.OrdinalIgnoreCase))
                 report(
                     name.Span,
                     $"The job finds nothing in `{name.Text.Truncate()}`, because the inventory has no such datacenter.",
-                    Suggestion.Ask(name.Text, datacenters) ?? "Use a key of `datacenters`."
+                    Suggestion.Ask(name.Text, datacenters) ?? "Use a key of `datacenters`.",
+                    condition: "datacenter"
                 );
         }
     }

@@ -47,7 +47,8 @@ internal sealed class InvalidScrapeSetting() : LintRule(isConfigurable: false)
             report(
                 settings["scrape_timeout"]!.Span,
                 Rejected + "`scrape_timeout` is longer than the scrape interval.",
-                $"Use {interval} or less."
+                $"Use {interval} or less.",
+                condition: "timeout"
             );
     }
 
@@ -55,7 +56,12 @@ internal sealed class InvalidScrapeSetting() : LintRule(isConfigurable: false)
     {
         string[] methods = ["authorization", "basic_auth", "bearer_token_file", "oauth2", "sigv4"];
         foreach (var method in client.Entries.Where(entry => methods.Contains(entry.Key)).Skip(1))
-            report(method.KeySpan, Rejected + "this block authenticates in several ways.", "Keep only one of them.");
+            report(
+                method.KeySpan,
+                Rejected + "this block authenticates in several ways.",
+                "Keep only one of them.",
+                condition: "authentication"
+            );
 
         Entry[] named =
         [
@@ -72,7 +78,8 @@ internal sealed class InvalidScrapeSetting() : LintRule(isConfigurable: false)
             report(
                 secret.Span,
                 "This credential would be in the bundle, where everyone can read it.",
-                "Keep it in a file on the Prometheus host, and use a key such as `authorization.credentials_file`."
+                "Keep it in a file on the Prometheus host, and use a key such as `authorization.credentials_file`.",
+                condition: "credential"
             );
     }
 
@@ -86,7 +93,12 @@ internal sealed class InvalidScrapeSetting() : LintRule(isConfigurable: false)
             _ => [],
         };
         foreach (var key in required.Where(key => string.IsNullOrEmpty(rule.Text(key))))
-            report(rule.Span, $"{Rejected}the action `{action}` requires `{key}`.", $"Add `{key}`.");
+            report(
+                rule.Span,
+                $"{Rejected}the action `{action}` requires `{key}`.",
+                $"Add `{key}`.",
+                condition: "missing-key"
+            );
 
         string[] forbidden = action switch
         {
@@ -96,14 +108,20 @@ internal sealed class InvalidScrapeSetting() : LintRule(isConfigurable: false)
             _ => [],
         };
         foreach (var entry in rule.Entries.Where(entry => forbidden.Contains(entry.Key)))
-            report(entry.KeySpan, $"{Rejected}the action `{action}` takes no `{entry.Key}`.", "Remove it.");
+            report(
+                entry.KeySpan,
+                $"{Rejected}the action `{action}` takes no `{entry.Key}`.",
+                "Remove it.",
+                condition: "extra-key"
+            );
 
         // Prometheus puts the pattern into a group.
         if (rule["regex"] is ScalarValue regex && !GoRegexSyntax.IsValid($"(?:{regex.Text})"))
             report(
                 regex.Span,
                 Rejected + "this is not a regular expression of RE2.",
-                "Write `.*` for any text. In place of a lookahead, use the action `drop` or `keep`."
+                "Write `.*` for any text. In place of a lookahead, use the action `drop` or `keep`.",
+                condition: "regex"
             );
     }
 }

@@ -31,7 +31,8 @@ internal sealed class JobWithoutTargets : LintRule
             report(
                 span,
                 $"The job `{job.Name.Truncate()}` has no targets, because this rule keeps none of its `services`.",
-                "Correct `regex`, which must match a whole name, or remove the rule."
+                "Correct `regex`, which must match a whole name, or remove the rule.",
+                condition: "keeps-none"
             );
         else if (job.Selector.Services.IsEmpty && IsForSidecars())
             report(
@@ -39,7 +40,8 @@ internal sealed class JobWithoutTargets : LintRule
                 $"This rule keeps sidecars, but the job `{job.Name.Truncate()}` has already dropped them, because "
                     + $"it has no `services`.",
                 "List the sidecars in `services`, such as `[web-sidecar-proxy]`, and set `__address__` to the port "
-                    + "of their metrics."
+                    + "of their metrics.",
+                condition: "sidecars"
             );
 
         bool Drops(string service) => relabeler.Matches(rule, service) is false;

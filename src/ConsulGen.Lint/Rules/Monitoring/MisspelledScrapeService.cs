@@ -23,14 +23,16 @@ internal sealed class MisspelledScrapeService : LintRule
                         name.Span,
                         $"Prometheus finds no service `{name.Text.Truncate()}`, because names are case-sensitive in a "
                             + $"job with `tags`.",
-                        $"Did you mean `{spelling.Truncate()}`?"
+                        $"Did you mean `{spelling.Truncate()}`?",
+                        condition: "case"
                     );
                 else if (Suggestion.For(name.Text, candidates) is { } close && IsTypo(name.Text, close))
                     report(
                         name.Span,
                         $"The inventory has no service `{name.Text.Truncate()}`, but the scrape job "
                             + $"`{job.Name.Truncate()}` selects it.",
-                        $"Did you mean `{close}`? If an app registers this name, declare that in its `registers`."
+                        $"Did you mean `{close}`? If an app registers this name, declare that in its `registers`.",
+                        condition: "service"
                     );
             }
     }
@@ -50,7 +52,8 @@ internal sealed class MisspelledScrapeService : LintRule
                     tag.Span,
                     $"No service of the inventory has the tag `{tag.Text.Truncate()}`, but the scrape job "
                         + $"`{job.Name.Truncate()}` selects it.",
-                    $"Did you mean `{close.Truncate()}`? If an app sets this tag, declare that in its `registers`."
+                    $"Did you mean `{close.Truncate()}`? If an app sets this tag, declare that in its `registers`.",
+                    condition: "tag"
                 );
     }
 

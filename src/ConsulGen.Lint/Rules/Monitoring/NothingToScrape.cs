@@ -13,14 +13,16 @@ internal sealed class NothingToScrape : LintRule
             report(
                 monitoring.Source["scrape_agents"]!.Span,
                 "Prometheus scrapes nothing, because the inventory has no servers.",
-                "Set `scrape_agents: true` to scrape the clients."
+                "Set `scrape_agents: true` to scrape the clients.",
+                condition: "no-hosts"
             );
         // Other findings report alerts and a dashboard without the metrics of agents.
         if (monitoring is { ScrapesAgents: false, Alerts: false, Dashboard: false })
             report(
                 monitoring.Source.Span,
                 "Prometheus scrapes nothing, because `scrape_agents` is off and there are no `jobs`.",
-                "Add `scrape_agents: true` for the metrics of Consul, or `jobs` for those of your services."
+                "Add `scrape_agents: true` for the metrics of Consul, or `jobs` for those of your services.",
+                condition: "no-jobs"
             );
     }
 }

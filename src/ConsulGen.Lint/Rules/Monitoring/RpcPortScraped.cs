@@ -20,7 +20,8 @@ internal sealed class RpcPortScraped : LintRule
                     FindName(Catalog.ServerService)?.Span ?? job.Span,
                     "Prometheus scrapes the RPC port of the servers, which has no metrics. The service `consul` "
                         + "has only that port.",
-                    "For the metrics of the servers, set `prometheus.scrape_agents: servers` instead."
+                    "For the metrics of the servers, set `prometheus.scrape_agents: servers` instead.",
+                    condition: "consul"
                 );
 
             var nomads = searched.SelectMany(d => topology.Effects.Catalog.Find(d.Name, Nomad), (_, i) => i.Agent);
@@ -31,7 +32,8 @@ internal sealed class RpcPortScraped : LintRule
                 report(
                     FindName(Nomad)?.Span ?? job.Span,
                     "Prometheus scrapes Nomad's ports for RPC or gossip, which have no metrics.",
-                    FindName(Nomad) is null ? "List the job's `services`." : "Set `tags: [http]` in the job."
+                    FindName(Nomad) is null ? "List the job's `services`." : "Set `tags: [http]` in the job.",
+                    condition: "nomad"
                 );
 
             bool Scrapes(ServiceInstance instance) =>

@@ -12,7 +12,8 @@ internal sealed class ScrapeUnreachableAgent : LintRule
             report(
                 pool.Span,
                 $"Prometheus can't find the machines of {pool.Name}, because it discovers only nodes with a service.",
-                "Add a service to the pool, such as `node-exporter`."
+                "Add a service to the pool, such as `node-exporter`.",
+                condition: "pool"
             );
         // backend-on-loopback reports agents behind a load balancer.
         var asked = topology.Datacenters.SelectMany(d => monitoring.FindLocalAgents(d)).ToList();
@@ -31,16 +32,18 @@ internal sealed class ScrapeUnreachableAgent : LintRule
         var start = monitoring.ScrapesAgents || asked.Count > 0
             ? "Set"
             : "Add each Prometheus machine as a client, and list it in `prometheus.address`. Or set";
-        report(
-            Listening.SpanOf(first, name).SpanOr(first),
-            $"Prometheus can't {(monitoring.ScrapesAgents ? "scrape" : "discover services from")} "
-                + $"{HostList.Summarize([.. local.Select(c => c.Agent)])}, because {name.ToUpperInvariant()} listens "
-                + $"on {Listening.Describe(first, name)}.",
+        report.ForHosts(
+            local.Select(c => c.Agent),
+            agent => Listening.SpanOf(agent, name).SpanOr(agent),
+            hosts => $"Prometheus can't {(monitoring.ScrapesAgents ? "scrape" : "discover services from")} "
+                + $"{hosts}, because {name.ToUpperInvariant()} listens "
+                + $"on {Listening.Describe(hosts.First, name)}.",
             start
                 + (needsHttps ? " `tls.https: true` and `agent.addresses.https`" : $" `agent.addresses.{name}`")
                 + " to `\"127.0.0.1 ${address}\"`. This opens the whole API to the network, so protect it with ACLs or "
                 + "`firewall: nftables`."
-                + (monitoring.ScrapesAgents ? "" : $" You can also add `{name}` to a load balancer.")
+                + (monitoring.ScrapesAgents ? "" : $" You can also add `{name}` to a load balancer."),
+            condition: "loopback"
         );
     }
 }

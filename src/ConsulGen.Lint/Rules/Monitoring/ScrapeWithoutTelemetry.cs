@@ -19,7 +19,8 @@ internal sealed class ScrapeWithoutTelemetry : LintRule
                 report(
                     FindSpan(agent, "prometheus_retention_time"),
                     "Prometheus can't scrape this agent, because `prometheus_retention_time` is 0 or `null`.",
-                    "Set `telemetry.prometheus_retention_time` to at least twice the scrape interval, such as `60s`."
+                    "Set `telemetry.prometheus_retention_time` to at least twice the scrape interval, such as `60s`.",
+                    condition: "off"
                 );
             else if (retention > 0 && retention < interval)
                 report(
@@ -29,14 +30,16 @@ internal sealed class ScrapeWithoutTelemetry : LintRule
                         $"Most metrics are missing, because the agent deletes them after {retention:0.###}s, but "
                             + $"Prometheus scrapes every {interval:0}s."
                     ),
-                    $"Set `prometheus_retention_time` to at least {interval * 2:0}s, twice the scrape interval."
+                    $"Set `prometheus_retention_time` to at least {interval * 2:0}s, twice the scrape interval.",
+                    condition: "retention"
                 );
             if (agent.Metrics.HasHostNames)
                 report(
                     FindSpan(agent, "disable_hostname"),
                     "Alerts and dashboards don't find metrics of this agent, because the metric names contain "
                         + "the host name.",
-                    "Set `telemetry.disable_hostname: true`."
+                    "Set `telemetry.disable_hostname: true`.",
+                    condition: "hostname"
                 );
         }
     }

@@ -14,7 +14,8 @@ internal sealed class ScrapeWithoutToken : LintRule
                 monitoring.TokenFileSpan,
                 $"One `token_file` can't work for both {domains[0].Primary} and {domains[1].Primary}, because each has "
                     + $"its own ACL tokens.",
-                "Use `${datacenter}` in the path, so that each datacenter has its own file."
+                "Use `${datacenter}` in the path, so that each datacenter has its own file.",
+                condition: "several-clusters"
             );
         if (monitoring.TokenFile is not null)
             return;
@@ -33,7 +34,8 @@ internal sealed class ScrapeWithoutToken : LintRule
             report(
                 decider.SpanOf(decider.Acl.DefaultPolicy),
                 $"Prometheus can't {task}, because it has no ACL token.",
-                "Set `prometheus.token_file` to a path. The token needs `agent:read`, `node:read` and `service:read`."
+                "Set `prometheus.token_file` to a path. The token needs `agent:read`, `node:read` and `service:read`.",
+                condition: "no-token"
             );
 
         Datacenter FindDatacenter(Agent agent) => topology.Datacenters.First(d => d.Name == agent.Datacenter);

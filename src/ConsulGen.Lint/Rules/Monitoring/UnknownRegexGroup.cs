@@ -19,7 +19,8 @@ internal sealed partial class UnknownRegexGroup : LintRule
                         rule["replacement"]!.Span,
                         $"`replacement` gets an empty text for `{group.Truncate()}`, because the rule's `regex` has "
                             + $"no such group.",
-                        Advise(group.Truncate())
+                        Advise(group.Truncate()),
+                        condition: "group"
                     );
             }
         }
@@ -33,7 +34,8 @@ internal sealed partial class UnknownRegexGroup : LintRule
             report(
                 rule["replacement"]!.Span,
                 $"`replacement` inserts the text `{label}`, and not the value of that label.",
-                $"List `{label}` in `source_labels`, and write `$1` for its value."
+                $"List `{label}` in `source_labels`, and write `$1` for its value.",
+                condition: "label"
             );
     }
 

@@ -35,7 +35,8 @@ internal sealed class DuplicateNodeId : LintRule
                 FindSpan(agent),
                 $"{agent.Name} and {owner.Name} reject each other, because both have the same `node_id` (at "
                     + $"{FindSpan(owner).Describe(FindSpan(agent))}).",
-                "Remove `node_id` from the host that hasn't joined yet. Consul then generates a unique ID."
+                "Remove `node_id` from the host that hasn't joined yet. Consul then generates a unique ID.",
+                condition: "written"
             );
         }
     }
@@ -53,7 +54,8 @@ internal sealed class DuplicateNodeId : LintRule
                 agent.Span,
                 $"{agent.Name} and {other.Name} reject each other, because both derive their node ID from the same "
                     + $"machine.",
-                $"Set `{RandomIdKey}: true`, so that each agent gets a random ID."
+                $"Set `{RandomIdKey}: true`, so that each agent gets a random ID.",
+                condition: "derived"
             );
         }
     }

@@ -49,7 +49,8 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
                     other.Span,
                     $"Several datacenters have a host {host.Name}, so exports and Ansible already use the name "
                         + $"{other.Name} for the one in {host.Datacenter}.",
-                    "Rename one of them."
+                    "Rename one of them.",
+                    condition: "datacenters"
                 );
     }
 
@@ -75,7 +76,8 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
             $"{host.Name} in {datacenter.Name} is already defined at {first.Describe(host.Span)}. A host can be in "
                 + $"only one group.",
             "Keep the host in one group. To share settings between groups, define them under `traits` at the top of "
-                + "the inventory, and add `traits: [NAME]` to the hosts that need them."
+                + "the inventory, and add `traits: [NAME]` to the hosts that need them.",
+            condition: "groups"
         );
 
     private static void ReportDuplicate(
@@ -91,6 +93,7 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
                 ? $"Only one of these hosts in {datacenter.Name} can join, because all have the node name `{name}`."
                 : $"Another host in {datacenter.Name} already has the name {name} (at {first.Describe(span)}). Only "
                     + "one of them can join.",
-            span == first ? "Remove `node_name`. Each host then uses its own name." : "Rename one of them."
+            span == first ? "Remove `node_name`. Each host then uses its own name." : "Rename one of them.",
+            condition: "node-name"
         );
 }

@@ -31,7 +31,8 @@ internal sealed class RoleConflict : DatacenterRule
                     + "can wait for it forever."
                 : "This host is listed under `clients`, but `server: true` makes it a server.",
             $"Remove the key `server`. To change the role of the host, move it to "
-                + $"`{(agent.IsServer ? "clients" : "servers")}`."
+                + $"`{(agent.IsServer ? "clients" : "servers")}`.",
+            condition: "server"
         );
 
     private static void CheckClient(Agent agent, Report report)
@@ -40,14 +41,16 @@ internal sealed class RoleConflict : DatacenterRule
             report(
                 agent.SpanOf(agent.Config["bootstrap"]),
                 "This client doesn't start, because `bootstrap` is only for servers.",
-                "Remove `bootstrap`."
+                "Remove `bootstrap`.",
+                condition: "bootstrap"
             );
         if (BootstrapExpect.ValueOf(agent) > 0)
             report(
                 agent.SpanOf(agent.Config["bootstrap_expect"]),
                 "This client doesn't start, because `bootstrap_expect` is only for servers.",
                 "Remove `bootstrap_expect`. ConsulGen sets it for servers.",
-                fileHelp: "Remove `bootstrap_expect`."
+                fileHelp: "Remove `bootstrap_expect`.",
+                condition: "bootstrap-expect"
             );
     }
 
@@ -60,7 +63,8 @@ internal sealed class RoleConflict : DatacenterRule
         report(
             agent.SpanOf(agent.Config["bootstrap"]),
             $"The agent doesn't start, because both `bootstrap` and `bootstrap_expect` ({expect}{derived}) are set.",
-            "Remove `bootstrap`. The servers then elect a leader together."
+            "Remove `bootstrap`. The servers then elect a leader together.",
+            condition: "both-bootstraps"
         );
     }
 
@@ -77,7 +81,8 @@ internal sealed class RoleConflict : DatacenterRule
                 server.SpanOf(server.Config[key]),
                 $"{leaders.Count} servers in {datacenter.Name} start separate clusters, because each one has "
                     + $"`{key}: {server.Config[key]}`.",
-                $"Remove `{key}`. The servers then elect a leader together."
+                $"Remove `{key}`. The servers then elect a leader together.",
+                condition: "several-bootstraps"
             );
     }
 }

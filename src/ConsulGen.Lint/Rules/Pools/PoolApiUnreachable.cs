@@ -20,13 +20,15 @@ internal sealed class PoolApiUnreachable : DatacenterRule
             report(
                 servers.Span,
                 $"Without a proxy, `deploy.api` can't reach the servers, which accept no remote {protocol}.",
-                "Use HTTPS: set `tls: { https: true }`, and `agent: { client_addr: 0.0.0.0 }` for the servers."
+                "Use HTTPS: set `tls: { https: true }`, and `agent: { client_addr: 0.0.0.0 }` for the servers.",
+                condition: "no-proxy"
             );
         else if (servers.Firewall is { } firewall && !firewall.Allowed.Any(a => a.Port == port))
             report(
                 firewall.Span.SpanOr(servers),
                 $"`deploy.api` can't reach the servers, because their firewall {firewall.Blocks} {protocol}.",
-                $"Add the network of the machine that deploys to `firewall.allow.{port}`."
+                $"Add the network of the machine that deploys to `firewall.allow.{port}`.",
+                condition: "firewall"
             );
     }
 }

@@ -25,7 +25,8 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
             report(
                 PinnedVersion.SpanOf(agent),
                 $"A pool needs Consul {Feature.TransferLeaderCommand.Since} or later.",
-                "Upgrade Consul, or list the machines in `hosts`."
+                "Upgrade Consul, or list the machines in `hosts`.",
+                condition: "version"
             );
         if (agent.NodeName != pool.NodeName)
             Reject(agent.Config["node_name"], "node_name", "each machine picks its name, or has it in `values`");
@@ -61,7 +62,12 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
             Reject(resolver.Source, "dns_forward", "its DNS doesn't listen on 127.0.0.1");
 
         void Reject(Value? value, string setting, string reason) =>
-            report(agent.SpanOf(value), $"The pool {pool.Name} can't use `{setting}`, because {reason}.", "Remove it.");
+            report(
+                agent.SpanOf(value),
+                $"The pool {pool.Name} can't use `{setting}`, because {reason}.",
+                "Remove it.",
+                condition: "setting"
+            );
     }
 
     /// <summary>
@@ -79,7 +85,8 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
                     $"The ACL objects of {app.Name} need a value that each machine of {pool.Name} gets only at boot.",
                     app.Settings["url"] is null
                         ? "Give the app's options the same values on all machines."
-                        : "Set the app's `url` to an address that doesn't change, such as a load balancer's."
+                        : "Set the app's `url` to an address that doesn't change, such as a load balancer's.",
+                    condition: "acl-value"
                 );
         foreach (var name in agent.Services.Select(s => s.Definition["name"]).OfType<ScalarValue>())
             // The name is quoted as in an ACL rule, because `HasStandIns` takes the text of rules.
@@ -87,7 +94,8 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
                 report(
                     agent.SpanOf(name),
                     $"The token of {pool.Name} can't register a service whose name a machine gets only at boot.",
-                    "Use the same name on all machines, and put the value into `tags` or `meta`."
+                    "Use the same name on all machines, and put the value into `tags` or `meta`.",
+                    condition: "service-name"
                 );
 
         bool HasStandIns(string rules) => pool.HasStandIns(pool.ApplyToPrefix(rules));
@@ -99,19 +107,22 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
             report(
                 agent.Span,
                 $"A pool must have all servers of the inventory, but {agent.Name} in {datacenter.Name} doesn't.",
-                "Use an inventory with one datacenter and one pool of servers, or list all servers in `hosts`."
+                "Use an inventory with one datacenter and one pool of servers, or list all servers in `hosts`.",
+                condition: "other-servers"
             );
         foreach (var listener in datacenter.LoadBalancers.SelectMany(b => b.Routes).Where(l => l.Role == agent.Role))
             report(
                 listener.Span,
                 $"A load balancer can't forward to the pool {agent.Name}, because it needs a list of addresses.",
-                "Remove this listener, and use a load balancer of your cloud."
+                "Remove this listener, and use a load balancer of your cloud.",
+                condition: "load-balancer"
             );
         if (datacenter.External.FirstOrDefault(s => s.Agent.Name == agent.Name) is { } external)
             report(
                 agent.Span,
                 $"The pool {agent.Name} can't register the external service {external.Service.Id}.",
-                "Set `registered_by` to one of the `hosts`."
+                "Set `registered_by` to one of the `hosts`.",
+                condition: "external-service"
             );
     }
 }

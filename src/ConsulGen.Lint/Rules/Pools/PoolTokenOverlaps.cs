@@ -19,14 +19,14 @@ internal sealed class PoolTokenOverlaps : LintRule
                 .Agents.Where(a => a.Pool?.Name != pool.Name)
                 .Where(a => a.NodeName.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))
                 .ToList();
-            if (others.Count > 0)
-                report(
-                    pool.SpanOf(pool.Pool.Source["node_prefix"]),
-                    $"The token of the pool {pool.Name} can overwrite the nodes and health checks of "
-                        + $"{HostList.Summarize(others)}, because their names begin with `{prefix}` too.",
-                    "Give the pool a `node_prefix` that no other name has. If these machines trust each other, ignore "
-                        + "this rule."
-                );
+            report.ForHosts(
+                others,
+                _ => pool.SpanOf(pool.Pool.Source["node_prefix"]),
+                hosts => $"The token of the pool {pool.Name} can overwrite the nodes and health checks of "
+                    + $"{hosts}, because their names begin with `{prefix}` too.",
+                "Give the pool a `node_prefix` that no other name has. If these machines trust each other, ignore "
+                    + "this rule."
+            );
         }
     }
 }

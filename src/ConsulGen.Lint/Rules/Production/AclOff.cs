@@ -11,13 +11,15 @@ internal sealed class AclOff() : DatacenterRule(isForProduction: true)
         foreach (var agents in withoutAcls.GroupBy(agent => AnonymousAccess.FromAgent(agent, datacenter)))
         {
             var open = agents.ToList();
-            report(
-                open.Count == 1 ? open[0].Span : datacenter.Span,
-                $"{AgentNames.Describe(open, datacenter)} {(open.Count == 1 ? "runs" : "run")} without ACLs. "
+            report.ForHosts(
+                open,
+                agent => open.Count == 1 ? agent.Span : datacenter.Span,
+                hosts => $"{hosts.With("runs", "run", datacenter)} without ACLs. "
                     + $"Anyone who can reach the API can {agents.Key.Describe()}.",
                 "Set `acl: true` at the top of the inventory. For a running cluster, `consulgen plan` shows the steps.",
                 fileHelp: "Set `acl.enabled: true` with `acl.default_policy: allow` on all agents. Give the agents "
-                    + "and applications tokens, and then change the policy to `deny`."
+                    + "and applications tokens, and then change the policy to `deny`.",
+                condition: "off"
             );
         }
 
@@ -28,7 +30,8 @@ internal sealed class AclOff() : DatacenterRule(isForProduction: true)
                     $"`default_policy` allows requests without a token. Anyone who can reach the API can "
                         + $"{access.Describe()}.",
                     "Set `acl: { default_policy: deny }` when all clients have tokens.",
-                    fileHelp: "Give all agents and applications tokens. Then set `default_policy: deny`."
+                    fileHelp: "Give all agents and applications tokens. Then set `default_policy: deny`.",
+                    condition: "default-policy"
                 );
         foreach (var agent in datacenter.Agents.Where(a => a.Acl.DeniesByDefault))
         {
@@ -38,7 +41,8 @@ internal sealed class AclOff() : DatacenterRule(isForProduction: true)
                     agent.SpanOf(policy),
                     $"`down_policy` allows each request whose token the agent can't look up. During an outage, any "
                         + $"made-up token can {new AnonymousAccess(true, ChangesData: agent.IsServer).Describe()}.",
-                    "Remove `down_policy`. Agents then keep using the tokens that they have cached."
+                    "Remove `down_policy`. Agents then keep using the tokens that they have cached.",
+                    condition: "down-policy"
                 );
         }
     }

@@ -22,23 +22,27 @@ internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
             var first = group.First();
             var binds = Listening.BindsOf(first, "http")?.Where(b => !Address.IsLoopback(b)) ?? ["the network"];
             var isAlwaysOn = leaking.Contains(group.Key);
-            report(
-                group.Key,
-                $"The HTTP API of {HostList.Summarize([.. group])} listens on {string.Join(" and ", binds)}, port "
+            report.ForHosts(
+                group,
+                _ => group.Key,
+                hosts => $"The HTTP API of {hosts} listens on {string.Join(" and ", binds)}, port "
                     + $"{first.Ports.Http}, without TLS. Attackers on the network can read tokens and data.",
                 Advise(first) + (isAlwaysOn ? Accept : ""),
                 isAlwaysOn: isAlwaysOn,
-                fileHelp: "Set `ports.https`, and move the callers there. Then set `addresses.http` to 127.0.0.1."
+                fileHelp: "Set `ports.https`, and move the callers there. Then set `addresses.http` to 127.0.0.1.",
+                condition: "api"
             );
         }
 
         foreach (var agents in paths.Where(p => p.IsGrpc).GroupBy(p => p.Span.SpanOr(p.Agent), p => p.Agent))
-            report(
-                agents.Key,
-                GrpcUnencrypted.Describe([.. agents]),
+            report.ForHosts(
+                agents,
+                _ => agents.Key,
+                GrpcUnencrypted.Describe,
                 GrpcUnencrypted.Advise(agents.First()) + Accept,
                 isAlwaysOn: true,
-                fileHelp: GrpcUnencrypted.Advise(agents.First())
+                fileHelp: GrpcUnencrypted.Advise(agents.First()),
+                condition: "grpc"
             );
 
         foreach (var site in topology.Hosts.Select(host => host.Site).OfType<Site>().DistinctBy(site => site.Span))
@@ -49,7 +53,8 @@ internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
                         + $"passwords, tokens and data.",
                     "Set `site.ssl_certificate` and `site.ssl_certificate_key`."
                         + (leaking.Contains(site.Span) ? Accept : ""),
-                    isAlwaysOn: leaking.Contains(site.Span)
+                    isAlwaysOn: leaking.Contains(site.Span),
+                    condition: "site"
                 );
     }
 

@@ -16,11 +16,11 @@ internal sealed class GrpcUnencrypted() : LintRule(isForProduction: true)
         var open = topology.Agents.Where(a => a.Version.Has(Feature.GrpcTlsPort) && Listening.IsOpen(a, "grpc"));
         foreach (var agents in open.GroupBy(a => Listening.SpanOf(a, "grpc").SpanOr(a)))
             if (!leaking.Contains(agents.Key))
-                report(agents.Key, Describe([.. agents]), Advise(agents.First()));
+                report.ForHosts(agents, _ => agents.Key, Describe, Advise(agents.First()));
     }
 
-    public static string Describe(List<Agent> agents) =>
-        $"The gRPC port of {HostList.Summarize([.. agents])} listens on the network without TLS. Attackers there can "
+    public static string Describe(HostList<Agent> hosts) =>
+        $"The gRPC port of {hosts} listens on the network without TLS. Attackers there can "
         + $"read the tokens and private keys of proxies that use it.";
 
     public static string Advise(Agent agent) =>

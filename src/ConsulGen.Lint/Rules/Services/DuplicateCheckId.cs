@@ -20,7 +20,8 @@ internal sealed class DuplicateCheckId : LintRule
                     report(
                         defined.Agent.SpanOf(own),
                         "Consul's own check of each node has the ID `serfHealth`. The two checks overwrite each other.",
-                        "Use another `id`."
+                        "Use another `id`.",
+                        condition: "reserved"
                     );
             if (defined.Checks.Length < 2)
                 continue;
@@ -34,7 +35,8 @@ internal sealed class DuplicateCheckId : LintRule
                     place.SpanOr(defined.Agent),
                     $"Another check{(first == place || !first.Exists ? "" : " at " + first.Describe(place))} already "
                         + $"has the ID `{id}`. The agent runs only one of them.",
-                    "Use another `id`. For a service's check, you can remove `id`, and Consul generates one."
+                    "Use another `id`. For a service's check, you can remove `id`, and Consul generates one.",
+                    condition: "duplicate"
                 );
             }
         }

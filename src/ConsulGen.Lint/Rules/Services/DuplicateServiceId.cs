@@ -17,7 +17,8 @@ internal sealed class DuplicateServiceId : LintRule
                     FindSpan(own, defined.Agent),
                     "The leader registers each server with the service ID `consul`, and overwrites this service's "
                         + "port and tags.",
-                    "Use another name, such as `consul-ui`."
+                    "Use another name, such as `consul-ui`.",
+                    condition: "reserved"
                 );
             if (defined.Services.Length > 1)
                 Check(defined, report);
@@ -44,7 +45,7 @@ internal sealed class DuplicateServiceId : LintRule
                     ? $"Another service{place} already has the ID `{id}`. The agent registers only one of them."
                     : $"The service IDs `{id}` and `{first.Text}`{place} differ only in case. Consul's catalog keeps "
                         + "only one of them.";
-                report(span, message, Help);
+                report(span, message, Help, condition: "duplicate");
             }
         }
     }

@@ -61,7 +61,8 @@ internal sealed class InvalidCheckTarget : LintRule
                 agent.SpanOf(value),
                 $"This check always fails, because `{value.Text.Truncate()}` {problem}.",
                 help,
-                fileHelp: fileHelp
+                fileHelp: fileHelp,
+                condition: "target"
             );
     }
 
@@ -95,7 +96,8 @@ internal sealed class InvalidCheckTarget : LintRule
                     agent.SpanOf(target),
                     "This check never passes. It calls its own service by name, but DNS finds only healthy instances.",
                     "Write `${address}` or `localhost` instead of the service's name.",
-                    fileHelp: "Write the host's address or `localhost` instead of the service's name."
+                    fileHelp: "Write the host's address or `localhost` instead of the service's name.",
+                    condition: "own-service"
                 );
         }
     }

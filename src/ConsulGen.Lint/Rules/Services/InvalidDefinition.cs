@@ -18,7 +18,8 @@ internal sealed class InvalidDefinition : LintRule
                     report(
                         defined.Agent.SpanOfDefinition(check),
                         "The agent doesn't start, because this check has no name.",
-                        "Set `name`."
+                        "Set `name`.",
+                        condition: "check-name"
                     );
             foreach (var check in defined.Checks)
             {
@@ -35,7 +36,8 @@ internal sealed class InvalidDefinition : LintRule
             report(
                 agent.SpanOfDefinition(service),
                 "The agent doesn't start, because this service has no name.",
-                "Set `name`."
+                "Set `name`.",
+                condition: "service-name"
             );
         if (IsKnown("service.ports", agent))
             ServicePortList.Check(agent, service, report);
@@ -56,7 +58,8 @@ internal sealed class InvalidDefinition : LintRule
             report(
                 agent.SpanOfKey(service, "socket_path"),
                 "The agent doesn't start, because this service has both a `socket_path` and an address or port.",
-                "Remove `socket_path`, or remove `address` and `port`."
+                "Remove `socket_path`, or remove `address` and `port`.",
+                condition: "socket"
             );
     }
 
@@ -72,7 +75,8 @@ internal sealed class InvalidDefinition : LintRule
                 agent.SpanOf(address),
                 $"The agent doesn't start, because `{address.Text.Truncate()}` in "
                     + $"`tagged_addresses.{entry.Key}` is not an {expected.Family} address.",
-                $"Use an {expected.Family} address."
+                $"Use an {expected.Family} address.",
+                condition: "tagged-address"
             );
         }
     }
@@ -84,7 +88,8 @@ internal sealed class InvalidDefinition : LintRule
             report(
                 agent.SpanOf(check["os_service"]),
                 "The agent doesn't start, because `os_service` checks work only on Windows.",
-                "Use `args: [systemctl, is-active, NAME]`, and set `enable_local_script_checks: true`."
+                "Use `args: [systemctl, is-active, NAME]`, and set `enable_local_script_checks: true`.",
+                condition: "os-service"
             );
     }
 
@@ -102,7 +107,8 @@ internal sealed class InvalidDefinition : LintRule
                 $"The agent doesn't start, because `failures_before_warning` ({warning}) is higher than "
                     + $"`failures_before_critical` "
                     + $"({critical}{(check["failures_before_critical"] is null ? " by default" : "")}).",
-                $"Set `failures_before_critical` to at least {warning}."
+                $"Set `failures_before_critical` to at least {warning}.",
+                condition: "thresholds"
             );
     }
 

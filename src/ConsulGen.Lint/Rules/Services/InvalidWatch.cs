@@ -45,7 +45,8 @@ internal sealed class InvalidWatch : LintRule
                     report(
                         agent.SpanOf(watches),
                         "The agent doesn't start, because it has watches, but its HTTP API is disabled.",
-                        "Set `ports.http` or `ports.https`, or remove the watches."
+                        "Set `ports.http` or `ports.https`, or remove the watches.",
+                        condition: "no-api"
                     );
                 foreach (var watch in agent.Watches)
                     Check(agent, watch.Definition, report);
@@ -94,7 +95,8 @@ internal sealed class InvalidWatch : LintRule
             report(
                 ((key is null ? watch.Span : watch.Find(key)?.KeySpan) ?? SourceSpan.None).SpanOr(agent),
                 $"The agent doesn't start, because this watch {problem}.",
-                help
+                help,
+                condition: "definition"
             );
     }
 
@@ -120,14 +122,16 @@ internal sealed class InvalidWatch : LintRule
             report(
                 agent.SpanOf(watch["state"]),
                 "This watch never runs, because checks have no such state.",
-                "Use `critical`, `warning`, `passing` or `any`."
+                "Use `critical`, `warning`, `passing` or `any`.",
+                condition: "state"
             );
         var url = watch.At("http_handler_config", "path").AsLiteral();
         if (url is not null && !url.Text.Contains("://", StringComparison.Ordinal))
             report(
                 agent.SpanOf(url),
                 "This watch always fails, because `path` must be a whole URL.",
-                "Begin it with `http://` or `https://` and the host."
+                "Begin it with `http://` or `https://` and the host.",
+                condition: "path"
             );
     }
 

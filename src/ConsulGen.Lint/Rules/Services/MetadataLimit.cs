@@ -36,7 +36,8 @@ internal sealed class MetadataLimit : LintRule
             report(
                 place.KeySpan.SpanOr(agent),
                 $"The agent doesn't start, because `{name}` has {meta.Entries.Length} keys. The limit is {MaxPairs}.",
-                "Remove some keys."
+                "Remove some keys.",
+                condition: "count"
             );
         foreach (var pair in meta.Entries)
         {
@@ -44,7 +45,8 @@ internal sealed class MetadataLimit : LintRule
                 report(
                     pair.KeySpan.SpanOr(agent),
                     $"The agent doesn't start, because the key `{pair.Key.Truncate()}` in `{name}` {problem}.",
-                    SuggestKey(pair.Key)
+                    SuggestKey(pair.Key),
+                    condition: "key"
                 );
             var length = pair.Value is ScalarValue value ? Encoding.UTF8.GetByteCount(value.Text) : 0;
             if (length > LongestValue)
@@ -52,7 +54,8 @@ internal sealed class MetadataLimit : LintRule
                     pair.Value.Span.SpanOr(agent),
                     $"The agent doesn't start, because `{name}.{pair.Key}` has {length} bytes. The limit is "
                         + $"{LongestValue}.",
-                    "Shorten the value, or store it in Consul's key-value store."
+                    "Shorten the value, or store it in Consul's key-value store.",
+                    condition: "length"
                 );
         }
     }

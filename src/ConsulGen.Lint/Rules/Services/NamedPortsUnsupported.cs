@@ -18,14 +18,13 @@ internal sealed class NamedPortsUnsupported : LintRule
                 if (service["ports"] is not ListValue { Items.IsEmpty: false } ports)
                     continue;
                 var datacenters = ListAskingDatacenters(defined.Agent, service, topology);
-                var agents = datacenters.SelectMany(name => oldAgents[name]).ToList();
-                if (agents.Count > 0)
-                    report(
-                        defined.Agent.SpanOf(ports),
-                        $"Look-ups on {HostList.Summarize(agents)} return the port 0 for this service, because "
-                            + $"`ports` requires Consul {Feature.NamedPorts.Since.General}.",
-                        "Use `port` until you have upgraded these agents."
-                    );
+                report.ForHosts(
+                    datacenters.SelectMany(name => oldAgents[name]),
+                    _ => defined.Agent.SpanOf(ports),
+                    hosts => $"Look-ups on {hosts} return the port 0 for this service, because "
+                        + $"`ports` requires Consul {Feature.NamedPorts.Since.General}.",
+                    "Use `port` until you have upgraded these agents."
+                );
             }
     }
 

@@ -36,7 +36,8 @@ internal sealed class ScriptNeedsRoot : LintRule
                         $"This watch always fails. systemd runs Consul in a sandbox without root rights, where "
                             + $"`{blocked.Command}` {blocked.Why}.",
                         $"Run `consul watch` as a service of its own. Or {SuggestOverride(blocked.Directive)}.",
-                        fileHelp: "Run `consul watch` as a service of its own."
+                        fileHelp: "Run `consul watch` as a service of its own.",
+                        condition: "watch"
                     );
         foreach (var defined in topology.Definitions)
             if (defined.Agent is { Install: { HasSandbox: true, User: not "root" } } agent)
@@ -47,7 +48,8 @@ internal sealed class ScriptNeedsRoot : LintRule
                             $"This check always fails. systemd runs Consul in a sandbox without root rights, where "
                                 + $"`{blocked.Command}` {blocked.Why}.",
                             $"Use a `tcp` or `http` check instead. Or {SuggestOverride(blocked.Directive)}.",
-                            fileHelp: "Use a `tcp` or `http` check instead."
+                            fileHelp: "Use a `tcp` or `http` check instead.",
+                            condition: "check"
                         );
     }
 

@@ -27,13 +27,15 @@ internal sealed class ScriptNotRunnable : LintRule
                     $"A {script.Caller} always fails, because the user `{agent.Install.User}` may not "
                         + $"{(required == Read ? "read" : "run")} {file.Path.Truncate()}.",
                     $"Set `mode: \"0755\"`. To keep other users out, set `mode: \"0750\"` and "
-                        + $"`group: {agent.Install.Group}`."
+                        + $"`group: {agent.Install.Group}`.",
+                    condition: "permission"
                 );
             else if (script.Use == ScriptUse.Executed && !text.StartsWith("#!", StringComparison.Ordinal))
                 report(
                     agent.SpanOf(file.Source),
                     $"A {script.Caller} always fails, because {file.Path.Truncate()} doesn't name its interpreter.",
-                    "Start the script with a line such as `#!/bin/sh`."
+                    "Start the script with a line such as `#!/bin/sh`.",
+                    condition: "interpreter"
                 );
         }
     }

@@ -22,14 +22,16 @@ internal sealed class ServiceAddressUnusable : LintRule
                         $"Other hosts can't use this service, because {problem}.",
                         "Write only an IP address or a DNS name that other hosts can reach. For the host's own "
                             + "address, write `address: \"${address}\"`.",
-                        fileHelp: "Write only an IP address or a DNS name that other hosts can reach."
+                        fileHelp: "Write only an IP address or a DNS name that other hosts can reach.",
+                        condition: "address"
                     );
                 else if (NeedsRecursor(address.Text, forwarders[defined.Agent.Datacenter].FirstOrDefault()))
                     report(
                         defined.Agent.SpanOf(address),
                         "Hosts with dnsmasq can't resolve this service, because its address is a DNS name. Without "
                             + "`recursors`, Consul answers with only a CNAME record, which dnsmasq doesn't follow.",
-                        "Set `recursors` on the agents to your DNS servers. Or give the service an IP address."
+                        "Set `recursors` on the agents to your DNS servers. Or give the service an IP address.",
+                        condition: "dnsmasq"
                     );
             }
 
@@ -61,7 +63,8 @@ internal sealed class ServiceAddressUnusable : LintRule
                         agent.SpanOf(address),
                         $"Hosts with unbound can miss the other instances of `{name.Truncate()}`, because this "
                             + $"address is a DNS name. Consul answers with a CNAME record, which then hides them.",
-                        "Give each instance an IP address."
+                        "Give each instance an IP address.",
+                        condition: "unbound"
                     );
         }
     }

@@ -25,7 +25,12 @@ internal sealed class ServiceNameNotDns : LintRule
         if (DnsLabel.DescribeProblem(name.Text, $"the service `{name.Text.Truncate()}`") is not { } problem)
             return;
         // A name without a position comes from the service's key in `services`.
-        report(name.Span.Exists ? name.Span : agent.SpanOfKey(agent.DeclaredServices, name.Text), problem, Help);
+        report(
+            name.Span.Exists ? name.Span : agent.SpanOfKey(agent.DeclaredServices, name.Text),
+            problem,
+            Help,
+            condition: "service"
+        );
     }
 
     private static void CheckPorts(Agent agent, MapValue service, Report report)
@@ -35,7 +40,7 @@ internal sealed class ServiceNameNotDns : LintRule
             if (port["name"].AsLiteral() is not { } name)
                 continue;
             if (DnsLabel.DescribeProblem(name.Text, $"the port `{name.Text.Truncate()}`") is { } problem)
-                report(agent.SpanOf(name), problem, Help);
+                report(agent.SpanOf(name), problem, Help, condition: "port");
         }
     }
 }

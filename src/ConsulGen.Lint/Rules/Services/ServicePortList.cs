@@ -18,14 +18,16 @@ internal static class ServicePortList
             report(
                 port.KeySpan.SpanOr(agent),
                 "The agent doesn't start, because this service has both `port` and `ports`.",
-                "Remove `port`, and set `default: true` for one of the `ports`."
+                "Remove `port`, and set `default: true` for one of the `ports`.",
+                condition: "port-and-ports"
             );
         var proxy = DefinitionKeys.SidecarOf(service)?.Proxy;
         if (proxy is not null && !DefinitionKeys.IsSet(proxy, "local_service_port"))
             report(
                 agent.SpanOf(list),
                 "The sidecar can't reach this service, because it takes no local port from `ports`.",
-                "Set `connect.sidecar_service.proxy.local_service_port` to one of the ports."
+                "Set `connect.sidecar_service.proxy.local_service_port` to one of the ports.",
+                condition: "sidecar"
             );
         var ports = list.Items.OfType<MapValue>().ToList();
         var allAreMaps = ports.Count == list.Items.Length;
@@ -33,7 +35,8 @@ internal static class ServicePortList
             report(
                 agent.SpanOf(list),
                 "The agent doesn't start, because none of the service's ports has `default: true`.",
-                "Set `default: true` for one port."
+                "Set `default: true` for one port.",
+                condition: "no-default"
             );
         CheckRequiredKeys(agent, ports, report);
         CheckRepeats(agent, ports, report);
@@ -47,7 +50,8 @@ internal static class ServicePortList
                     report(
                         agent.SpanOf(port[key] ?? port),
                         $"The agent doesn't start, because this port has no {(key == "name" ? "name" : "number")}.",
-                        $"Set its `{key}`."
+                        $"Set its `{key}`.",
+                        condition: "incomplete"
                     );
     }
 
@@ -59,13 +63,15 @@ internal static class ServicePortList
                 agent.SpanOf(repeated),
                 $"The agent doesn't start, because two ports of this service have the name "
                     + $"`{repeated.Text.Truncate()}`.",
-                "Rename one of them."
+                "Rename one of them.",
+                condition: "same-name"
             );
         foreach (var port in ports.Where(port => port.Flag("default") is true).Skip(1))
             report(
                 agent.SpanOf(port["default"]),
                 "The agent doesn't start, because two ports of this service have `default: true`.",
-                "Set it for only one port."
+                "Set it for only one port.",
+                condition: "same-number"
             );
     }
 }

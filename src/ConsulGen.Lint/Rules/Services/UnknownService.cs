@@ -19,7 +19,8 @@ internal sealed class UnknownService : LintRule
                 report(
                     name.Span,
                     "Consul accepts this entry, but never exports the service `consul`.",
-                    "Remove it. To let peers find your servers, register them under another name."
+                    "Remove it. To let peers find your servers, register them under another name.",
+                    condition: "consul"
                 );
     }
 
@@ -40,7 +41,8 @@ internal sealed class UnknownService : LintRule
                 report(
                     name.Span,
                     $"The inventory has no service `{name.Text.Truncate()}`, but {owner} names it.",
-                    $"Did you mean `{Suggestion.For(name.Text, known)}`?"
+                    $"Did you mean `{Suggestion.For(name.Text, known)}`?",
+                    condition: "unknown"
                 );
     }
 }

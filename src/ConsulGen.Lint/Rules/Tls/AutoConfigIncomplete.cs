@@ -24,14 +24,16 @@ internal sealed class AutoConfigIncomplete : LintRule
                 report(
                     agent.SpanOf(auto["enabled"]),
                     $"The agent doesn't start with `auto_config.enabled`, because {clientProblem.Lacks}.",
-                    clientProblem.Help
+                    clientProblem.Help,
+                    condition: "client"
                 );
             var authorization = auto.Map("authorization");
             if (authorization.Flag("enabled") is true && FindServerProblem(agent, authorization) is { } serverProblem)
                 report(
                     agent.SpanOf(authorization["enabled"]),
                     $"The agent doesn't start with `auto_config.authorization.enabled`, because {serverProblem.Lacks}.",
-                    serverProblem.Help
+                    serverProblem.Help,
+                    condition: "server"
                 );
         }
     }
@@ -47,14 +49,16 @@ internal sealed class AutoConfigIncomplete : LintRule
                 client.SpanOf(auto["enabled"]),
                 $"Clients with `auto_config.enabled` don't start, because no server in {datacenter.Name} sends them "
                     + $"a configuration.",
-                "Set `auto_config.authorization` on the servers."
+                "Set `auto_config.authorization` on the servers.",
+                condition: "no-server"
             );
         foreach (var item in (auto["server_addresses"] as ListValue)?.Items ?? [])
             if (JoinEntry.Parse(item) is { Port: { } port } && datacenter.Servers[0].Ports.SerfLan.Number == port)
                 report(
                     client.SpanOf(item),
                     $"Clients can't get their configuration from this address, because {port} is the gossip port.",
-                    $"Use the servers' RPC port, {datacenter.Servers[0].Ports.Server}."
+                    $"Use the servers' RPC port, {datacenter.Servers[0].Ports.Server}.",
+                    condition: "address"
                 );
     }
 

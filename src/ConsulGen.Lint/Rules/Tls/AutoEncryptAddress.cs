@@ -15,7 +15,8 @@ internal sealed class AutoEncryptAddress : LintRule
                     "Clients with `auto_encrypt` don't start without `retry_join`, because they ask the addresses in "
                         + "that list for their certificate.",
                     "Remove `retry_join` from the inventory. ConsulGen then sets it to the addresses of the servers.",
-                    fileHelp: FileHelps.JoinServers
+                    fileHelp: FileHelps.JoinServers,
+                    condition: "no-join"
                 );
         foreach (var agent in topology.DistinctAgents.Where(a => !a.IsServer && a.Automatic.RequestsCertificate))
             if (agent.Version.Has(Feature.AutoEncryptSplitsAddresses) && JoinsOnlyIPv6(agent))
@@ -23,7 +24,8 @@ internal sealed class AutoEncryptAddress : LintRule
                     agent.SpanOf(agent.Config.At("auto_encrypt", "tls")),
                     "Clients don't get certificates from `auto_encrypt`, because `retry_join` contains only IPv6 "
                         + "addresses, which Consul misreads.",
-                    "Use DNS names or IPv4 addresses in `retry_join`, or install certificate files on clients."
+                    "Use DNS names or IPv4 addresses in `retry_join`, or install certificate files on clients.",
+                    condition: "join-address"
                 );
     }
 

@@ -18,13 +18,15 @@ internal sealed class AutoEncryptRole : LintRule
                     agent.SpanOf(auto[wrong]),
                     $"This {agent.Role} doesn't start, because `auto_encrypt.{wrong}` is only for {owner}.",
                     $"Move it to `{owner}.agent`.",
-                    fileHelp: FileHelps.MoveToRole
+                    fileHelp: FileHelps.MoveToRole,
+                    condition: "role"
                 );
             if (!agent.IsServer && auto.Flag("tls") is true && agent.Automatic.RequestsConfiguration)
                 report(
                     agent.SpanOf(auto["tls"]),
                     "The agent doesn't start, because `auto_encrypt.tls` and `auto_config.enabled` are both on.",
-                    "Remove `auto_encrypt.tls`. With `auto_config`, the agent gets a certificate too."
+                    "Remove `auto_encrypt.tls`. With `auto_config`, the agent gets a certificate too.",
+                    condition: "auto-config"
                 );
         }
     }

@@ -11,19 +11,21 @@ internal sealed class AutoEncryptWithoutHttp : LintRule
     public override void Check(Topology topology, Report report)
     {
         CheckWatches(topology, report);
-        var closed = topology.DistinctAgents.Where(HasOnlyHttpsWithMeshCertificate).ToList();
+        var closed = topology.Agents.Where(HasOnlyHttpsWithMeshCertificate).ToList();
         if (closed is not [var client, ..])
             return;
         var ca = client.Tls.Find(TlsSettings.Https, "ca_file")?.Value.ToString() ?? "their CA file";
-        report(
-            client.SpanOf(client.Config.Map("auto_encrypt")["tls"]!),
-            $"Apps and commands such as `consul members` fail on {HostList.Summarize(closed)}, unless {ca} contains "
+        report.ForHosts(
+            closed,
+            agent => agent.SpanOf(agent.Config.Map("auto_encrypt")["tls"]!),
+            hosts => $"Apps and commands such as `consul members` fail on {hosts}, unless {ca} contains "
                 + $"the root certificate of the service mesh. They must use HTTPS, and with `auto_encrypt`, the mesh's "
                 + $"CA signs the agent's certificate.",
             "Turn on plain HTTP for local commands: remove `ports.http: -1`. Or set `tls.clients: files`, which "
                 + "gives clients certificate files that the commands trust."
                 + (client.HasExternalCertificates ? $" Or keep the mesh's current root in {ca}." : ""),
-            fileHelp: "Turn on plain HTTP for local commands: remove `ports.http: -1`."
+            fileHelp: "Turn on plain HTTP for local commands: remove `ports.http: -1`.",
+            condition: "commands"
         );
     }
 
@@ -52,7 +54,8 @@ internal sealed class AutoEncryptWithoutHttp : LintRule
                         + "agent gets its certificate from the service mesh CA.",
                     "Set `ports.https: -1` on these clients, so that watches use plain HTTP. Or set `tls.clients: "
                         + "files` to use certificate files.",
-                    fileHelp: "Set `ports.https: -1` on these clients, so that watches use plain HTTP."
+                    fileHelp: "Set `ports.https: -1` on these clients, so that watches use plain HTTP.",
+                    condition: "watches"
                 );
         }
     }

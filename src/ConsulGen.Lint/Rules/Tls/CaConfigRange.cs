@@ -36,7 +36,8 @@ internal sealed class CaConfigRange : ConfigRule
             report(
                 agent.SpanOf(type),
                 $"The agent doesn't start, because `{kind.Truncate()}` is not a valid `private_key_type`.",
-                "Use `ec` or `rsa`."
+                "Use `ec` or `rsa`.",
+                condition: "key-type"
             );
             return;
         }
@@ -48,7 +49,8 @@ internal sealed class CaConfigRange : ConfigRule
             agent.SpanOf(bits ?? type),
             $"The agent doesn't start, because {kind} keys can't have {bits?.Text ?? "256"} "
                 + $"bits{(bits is null ? " (the default of `private_key_bits`)" : "")}.",
-            $"Set `private_key_bits` to one of {string.Join(", ", lengths)}."
+            $"Set `private_key_bits` to one of {string.Join(", ", lengths)}.",
+            condition: "key-bits"
         );
     }
 
@@ -66,19 +68,22 @@ internal sealed class CaConfigRange : ConfigRule
                 agent.SpanOf(leaf),
                 $"The agent doesn't start, because `leaf_cert_ttl` is {(leaf?.Text ?? "").Truncate()}, "
                     + $"which Consul doesn't allow.",
-                "Use a duration between 1h and 8760h (one year)."
+                "Use a duration between 1h and 8760h (one year).",
+                condition: "leaf-ttl"
             );
         else if (agent.Version.Has(Feature.IntermediateTtlBound) && intermediateSeconds < 3 * leafSeconds)
             report(
                 agent.SpanOf(intermediate ?? leaf),
                 $"The agent doesn't start, because `intermediate_cert_ttl` is shorter than 3 times `leaf_cert_ttl`.",
-                string.Create(CultureInfo.InvariantCulture, $"Set it to {3 * leafSeconds / Hour}h or more.")
+                string.Create(CultureInfo.InvariantCulture, $"Set it to {3 * leafSeconds / Hour}h or more."),
+                condition: "intermediate-ttl"
             );
         else if (agent.Version.Has(Feature.RootTtlBound) && rootSeconds < intermediateSeconds)
             report(
                 agent.SpanOf(root),
                 "The agent doesn't start, because `root_cert_ttl` is shorter than `intermediate_cert_ttl`.",
-                "Raise `root_cert_ttl`, or lower `intermediate_cert_ttl`. Its default is 8760h."
+                "Raise `root_cert_ttl`, or lower `intermediate_cert_ttl`. Its default is 8760h.",
+                condition: "root-ttl"
             );
     }
 

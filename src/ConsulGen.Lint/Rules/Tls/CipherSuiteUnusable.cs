@@ -53,7 +53,8 @@ internal sealed class CipherSuiteUnusable : ConfigRule
                 ? $"Write the same suites as Consul expects them: `{names}`."
                 : $"Use one or more of these, separated by commas without spaces: "
                     + $"{string.Join(", ", AllowedValues.CipherSuites.KnownTo(agent.Version))}.",
-            cause: unknown
+            cause: unknown,
+            condition: "unsupported"
         );
     }
 
@@ -66,7 +67,8 @@ internal sealed class CipherSuiteUnusable : ConfigRule
             report(
                 agent.SpanOf(suites),
                 "The agent doesn't start, because this list lacks the cipher suite that HTTP/2 requires.",
-                $"Add `{Http2Suites[0]}` for an ECDSA certificate, or `{Http2Suites[1]}` for RSA."
+                $"Add `{Http2Suites[0]}` for an ECDSA certificate, or `{Http2Suites[1]}` for RSA.",
+                condition: "incomplete"
             );
     }
 
@@ -80,7 +82,8 @@ internal sealed class CipherSuiteUnusable : ConfigRule
             report(
                 agent.SpanOf(list.Suites),
                 "The agent doesn't start, because the cipher suites of TLS 1.3 can't be changed.",
-                $"Remove `{list.Key}`, or lower `{minVersion.Key}`."
+                $"Remove `{list.Key}`, or lower `{minVersion.Key}`.",
+                condition: "tls-1.3"
             );
     }
 

@@ -32,7 +32,8 @@ internal sealed class KeyExchangeGroup : LintRule
                         + $"`{word.Truncate()}` in `{key}`.",
                     Suggestion.Ask(word, TlsCurves.Groups)
                         ?? $"Use one or more of {string.Join(", ", TlsCurves.Groups)}.",
-                    cause: word
+                    cause: word,
+                    condition: "unsupported"
                 );
     }
 
@@ -46,7 +47,8 @@ internal sealed class KeyExchangeGroup : LintRule
                     agent.SpanOf(groups.Value),
                     $"The agent doesn't start, because `{groups.Key}` needs TLS 1.2 or later, but `{least.Key}` is "
                         + $"{least.Value}.",
-                    $"Set `{least.Key}` to `TLSv1_2` or higher, or remove `{groups.Key}`."
+                    $"Set `{least.Key}` to `TLSv1_2` or higher, or remove `{groups.Key}`.",
+                    condition: "tls-version"
                 );
                 return;
             }

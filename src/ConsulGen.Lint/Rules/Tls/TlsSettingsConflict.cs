@@ -101,12 +101,14 @@ internal sealed class TlsSettingsConflict : LintRule
             return;
         var server = servers.First(s => !ReferenceEquals(s, callers[0]));
         var span = place(callers[0]);
+        var places = callers.DistinctBy(c => c.Agent.BundlePath).ToDictionary(c => c.Agent.BundlePath, place);
         var other = server.Agent.SpanOf(why(server)?.Value);
 
-        report(
-            span,
-            $"{HostList.Summarize([.. callers.Select(c => c.Agent)])} can't connect to {server.Agent.Name}. "
-                + $"{(callers.Count == 1 ? $"{callers[0].Agent.Name} {Singular(what)}" : $"These hosts {what}")}, but "
+        report.ForHosts(
+            callers.Select(caller => caller.Agent),
+            agent => places[agent.BundlePath],
+            hosts => $"{hosts} can't connect to {server.Agent.Name}. "
+                + $"{(hosts.Count == 1 ? $"{hosts} {Singular(what)}" : $"These hosts {what}")}, but "
                 + $"{server.Agent.Name}{(other == span ? "" : $" (at {other.Describe(span)})")} {but}.",
             help
         );
@@ -135,7 +137,8 @@ internal sealed class TlsSettingsConflict : LintRule
                         + $"but servers in {client.Agent.Datacenter} use another port.",
                 issuerPorts.Count == 0
                     ? "Set `auto_encrypt.allow_tls: true` on the servers."
-                    : "Set `ports.server` of the clients to the port of the servers."
+                    : "Set `ports.server` of the clients to the port of the servers.",
+                condition: "auto-encrypt"
             );
         }
     }

@@ -20,13 +20,15 @@ internal sealed class UnknownCaProvider : ConfigRule
                     + $"`{provider.Text.Truncate()}`.",
                 $"Use one of {string.Join(", ", known)}.",
                 mayBeNew: agent.Version.IsNewerThanKnown,
-                cause: provider.Text
+                cause: provider.Text,
+                condition: "name"
             );
         else if (FindProblem(agent, provider.Text, new EntryFields(connect.Map("ca_config"))) is { } problem)
             report(
                 agent.SpanOf(provider),
                 $"The agent doesn't start, because the CA provider `{provider.Text}` {problem.Reason}.",
-                problem.Help
+                problem.Help,
+                condition: "setting"
             );
     }
 

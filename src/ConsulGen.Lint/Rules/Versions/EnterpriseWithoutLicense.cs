@@ -11,10 +11,11 @@ internal sealed class EnterpriseWithoutLicense : LintRule
         var servers = topology.Agents.Where(agent => agent.IsServer && agent.Version.IsEnterprise);
         var unlicensed = servers.Where(server => !server.HasLicense && server.Version.Has(Feature.LicenseInFile));
         foreach (var without in unlicensed.GroupBy(PinnedVersion.SpanOf))
-            report(
-                without.Key,
-                $"Consul {without.First().Version} doesn't start without a license, and "
-                    + $"{HostList.Summarize([.. without])} {(without.Count() == 1 ? "has" : "have")} no license.",
+            report.ForHosts(
+                without,
+                _ => without.Key,
+                hosts => $"Consul {hosts.First.Version} doesn't start without a license, and "
+                    + $"{hosts.With("has", "have")} no license.",
                 "Set `agent.license_path` to the license file on the host. Or add an `EnvironmentFile` with "
                     + "`CONSUL_LICENSE` to the systemd unit."
             );

@@ -24,19 +24,22 @@ internal sealed class UnknownRelease : LintRule
                 $"Consul {version} is not a known release, so its download may fail.",
                 $"Use the nearest known release, {nearest}. If Consul {version} was released recently, update "
                     + $"ConsulGen.",
-                fileHelp: $"Check the version. The nearest known release is {nearest}."
+                fileHelp: $"Check the version. The nearest known release is {nearest}.",
+                condition: "unknown"
             );
         else if (!ReleaseLine.CanExist(version))
             report(
                 span,
                 $"Consul {version} exists only as an Enterprise release.",
-                $"Write `{version}+ent`, or use a community release such as {nearest}."
+                $"Write `{version}+ent`, or use a community release such as {nearest}.",
+                condition: "enterprise-only"
             );
         else if (published != version)
             report(
                 span,
                 $"The FIPS build of this release isn't called {version}, so its download may fail.",
-                $"Write `{published}`."
+                $"Write `{published}`.",
+                condition: "fips-name"
             );
     }
 }

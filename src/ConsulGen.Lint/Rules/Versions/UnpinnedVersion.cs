@@ -8,11 +8,11 @@ internal sealed class UnpinnedVersion() : LintRule(isConfigurable: false)
     public override void Check(Topology topology, Report report)
     {
         var unpinned = topology.Agents.Where(a => a.IsManaged && a.Install.Source["version"] is null).ToList();
-        if (unpinned.Count > 0)
-            report(
-                unpinned[0].Span,
-                $"{HostList.Summarize(unpinned)} {(unpinned.Count == 1 ? "has" : "have")} no `consul.version`.",
-                $"Set it at the top of the inventory, such as `consul: {{ version: {ConsulVersion.Recommended} }}`."
-            );
+        report.ForHosts(
+            unpinned,
+            agent => agent.Span,
+            hosts => $"{hosts.With("has", "have")} no `consul.version`.",
+            $"Set it at the top of the inventory, such as `consul: {{ version: {ConsulVersion.Recommended} }}`."
+        );
     }
 }

@@ -54,7 +54,8 @@ internal sealed class VersionsTooFarApart : LintRule
                         + $"{primary.Version} changes the built-in policy `global-management`, and Consul "
                         + $"{old.Version} in {old.Datacenter} rejects that change.",
                     $"Upgrade the servers of {old.Datacenter} to {primary.Version} right after those of "
-                        + $"{primary.Datacenter}. Don't change ACL policies in between."
+                        + $"{primary.Datacenter}. Don't change ACL policies in between.",
+                    condition: "replication"
                 );
         }
     }
@@ -70,7 +71,8 @@ internal sealed class VersionsTooFarApart : LintRule
                 + $"{oldest.Version}{(other == place ? "" : $" (at {other.Describe(place)})")}. They may not work "
                 + $"together, because no supported upgrade leads directly from one to the other.",
             $"Upgrade the older agents to Consul {UpgradePath.FindHops(oldest.Version, newest.Version)[0].To} first. "
-                + $"Continue until all agents run the same release."
+                + $"Continue until all agents run the same release.",
+            condition: "distance"
         );
     }
 }
