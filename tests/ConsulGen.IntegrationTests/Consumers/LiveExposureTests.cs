@@ -3,7 +3,7 @@ namespace ConsulGen.Tests.Consumers;
 [Collection(nameof(OneAtATime))]
 public sealed class LiveExposureTests
 {
-    [ConditionalTheory(Needs.Lab)]
+    [ConditionalTheory(Needs.Lab, "openssl")]
     [ConsulSince("1.21.4")]
     public void a_stranger_can_do_what_the_model_says(string version)
     {
