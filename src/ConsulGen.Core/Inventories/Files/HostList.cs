@@ -319,7 +319,7 @@ internal sealed partial class HostList
             )
             : hosts.Entries;
 
-    private JsonNode? CopyWhole(Value value) =>
+    private static JsonNode? CopyWhole(Value value) =>
         value switch
         {
             MapValue map => new JsonObject(map.Entries.Select(e => KeyValuePair.Create(e.Key, CopyWhole(e.Value)))),
@@ -329,7 +329,7 @@ internal sealed partial class HostList
             SecretValue or PendingMerge => throw new UnreachableException("JSON has only scalars, lists and maps."),
         };
 
-    private JsonNode CopyText(ScalarValue text) =>
+    private static JsonNode CopyText(ScalarValue text) =>
         text.IsUnsafe && Jinja().IsMatch(text.Text)
             ? new JsonObject { [UnsafeKey] = text.Text }
             : JsonValue.Create(text.Spelling);
