@@ -146,7 +146,8 @@ public sealed class InitFromAnsibleTests : IDisposable
 
         var output = Consulgen(0, "init", "--from", "sites");
 
-        Assert.Matches("(?s)host_vars belongs to.*hosts of sites/hosts.old.*doesn't read consul_iface", output);
+        Assert.Matches("(?s)hosts of sites/hosts.old.*host_vars in ./ count too.*doesn't read consul_iface", output);
+        Assert.Contains("10.0.0.1", File.ReadAllText(_scratch["inventory.hosts.json"]), StringComparison.Ordinal);
         Assert.Equal("east: e1 | , west: w1 | ", DescribeRoles(Compile("inventory.yml")));
     }
 
