@@ -1661,7 +1661,8 @@ definitions:
         additionalProperties:
           description: >-
             One scrape job. It selects its targets with `services`, `tags` or both. Except for these, `datacenters`,
-            `consul_labels` and `meta_labels`, it has Prometheus's own keys. If its targets have their own label `service`, leave that
+            `consul_labels`, `labels` and `meta_labels`, it has Prometheus's own keys.
+            If its targets have their own label `service`, leave that
             out of `consul_labels`, or Prometheus renames theirs to `exported_service`.
           type: [object, "null"]
           properties:
@@ -1722,6 +1723,9 @@ definitions:
               description: Whether each server may answer this job's lookups, and not only the leader.
               type: [boolean, "null"]
               default: true
+            labels:
+              description: Labels with a constant value for all targets of this job.
+              $ref: "#/definitions/prometheus_labels"
             meta_labels:
               description: >-
                 Keys of a service's meta that become labels under their own names, in place of `meta` in
@@ -1960,9 +1964,32 @@ definitions:
           x-type: object
         examples: [{ node-exporter: { services: [node-exporter] } }]
       alerts:
-        description: Write alert rules for the cluster, with tests.
-        type: [boolean, "null"]
+        description: Write alert rules for the cluster, with tests. A mapping turns them on and tunes them.
+        type: [boolean, object, "null"]
         default: false
+        properties:
+          labels:
+            description: Labels for all alerts, by which Alertmanager can route them.
+            $ref: "#/definitions/prometheus_labels"
+          rules:
+            description: Changes of single alerts, by name. `false` turns an alert off.
+            type: [object, "null"]
+            additionalProperties:
+              description: Changes of one alert, or `false` to turn it off.
+              type: [boolean, object, "null"]
+              properties:
+                for:
+                  description: How long the alert's condition must hold before it fires.
+                  type: [string, "null"]
+                  pattern: "^(?=[0-9])([0-6]d)?([0-9]{1,2}h)?([0-9]{1,3}m)?([0-9]{1,4}s)?$"
+                  x-expected: a duration below a week, such as "10m" or "1h30m"
+                  examples: [10m]
+                labels:
+                  description: Labels for this alert. They replace those with the same name, such as `severity`.
+                  $ref: "#/definitions/prometheus_labels"
+              additionalProperties: false
+            examples: [{ ConsulAgentDown: { for: 10m }, ConsulSlowCommit: false }]
+        additionalProperties: false
       alertmanagers:
         description: >-
           The Alertmanagers that get the alerts. Each is `HOST:PORT`, or a mapping in Prometheus's own keys. `alerts`
@@ -2435,6 +2462,20 @@ definitions:
     items: { $ref: "#/definitions/string" }
     x-words: a list of strings
 
+  prometheus_labels:
+    description: Labels with constant values, by name.
+    type: [object, "null"]
+    patternProperties:
+      "^(?!__|(alertname|consul_cluster|datacenter|instance|job|node|service)$)[A-Za-z_][A-Za-z0-9_]*$":
+        type: [string, integer, boolean, "null"]
+        pattern: '^(?!.*\{\{).+$'
+        x-expected: a constant text of one line, without "{{"
+    additionalProperties: false
+    x-expected: >-
+      a label name of letters, digits and "_" that is not one of alertname, consul_cluster, datacenter, instance, job,
+      node, service
+    examples: [{ team: platform }]
+
   supervisor:
     description: Options for the generated supervisor program. conf_dir is the directory of its file.
     type: [object, "null"]
@@ -2494,6 +2535,15 @@ definitions:
         x-expected: one of generated, external
         examples: [generated, external]
         default: generated
+      names:
+        description: >-
+          More DNS names and IP addresses for the agent's certificate. With `certificates: external`, they say which
+          names your certificates have, and Prometheus verifies the first one instead of the agent's address.
+        type: [array, string, "null"]
+        pattern: '^\$\{[^}]+\}$'
+        items: { $ref: "#/definitions/string" }
+        x-words: a list of DNS names and IP addresses
+        examples: [[consul.service.consul, consul.example.org]]
       clients:
         description: >-
           Where clients get their certificates: from files, or from the servers with auto_encrypt (Consul 1.5.2 and
@@ -2518,6 +2568,8 @@ definitions:
           Offer the API over HTTPS on port 8501. Plain HTTP is then available only on the host itself. Callers need no
           certificate. Default: `false`, or `true` on agents with `ui`.
         $ref: "#/definitions/boolean"
+    patternProperties:
+      '^names\+$': { $ref: "#/definitions/addition" }
     additionalProperties: false
     examples: [true, { https: true }]
 

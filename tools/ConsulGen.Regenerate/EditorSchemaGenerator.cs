@@ -22,7 +22,7 @@ internal sealed class EditorSchemaGenerator(JsonObject schema)
         Extend(Key(_definitions["agent"]!, "config_entries", "bootstrap"), new() { ["items"] = Reference("entry") });
 
         Extend(Key(_definitions["acl"]!, "policies")["additionalProperties"]!, DescribePolicy());
-        AddSystemdSections();
+        AddDirectives();
         AddPresets();
 
         var rules = RuleCatalog.All.Values.Where(rule => rule.IsConfigurable);
@@ -175,11 +175,35 @@ internal sealed class EditorSchemaGenerator(JsonObject schema)
         };
     }
 
-    private void AddSystemdSections()
+    private void AddDirectives()
     {
-        string[] names = ["Unit", "Service", "Install"];
-        var sections = names.Select(name => (name, Described($"Directives of the section [{name}].")));
-        Extend(_definitions["systemd"]!, Mapping(sections));
+        var sections = DirectiveTable.Systemd.All.GroupBy(directive => directive.Section).ToList();
+        Extend(_definitions["systemd"]!, Mapping(sections.Select(section => (section.Key, DescribeSection(section)))));
+        // The inventory's own key `environment` replaces that option.
+        var options = DirectiveTable.Supervisor.All.Where(option => option.Name != "environment");
+        Extend(_definitions["supervisor"]!, Mapping(options.Select(option => (option.Name, Describe(option.Type)))));
+
+        static JsonObject DescribeSection(IGrouping<string, Directive> section)
+        {
+            string[] owners = ["Group", "SupplementaryGroups", "User"];
+            var offered = section.Where(directive => directive.Type.IsChecked || owners.Contains(directive.Name));
+            var block = Mapping(offered.Select(directive => (directive.Name, Describe(directive.Type))));
+            block["description"] = $"Directives of the section [{section.Key}].";
+            return block;
+        }
+
+        static JsonObject Describe(DirectiveType type)
+        {
+            if (!type.IsChecked)
+                return [];
+            var value = type.IsChoice ? Words(type.Words) : [];
+            value["description"] = $"Write {type.Expected}.";
+            // Editors would quote the texts "true" and "false".
+            var examples = type.Words.Select(word => bool.TryParse(word, out var flag) ? (JsonNode)flag : word);
+            if (!type.IsChoice && type.Words.Count > 0)
+                value["examples"] = new JsonArray([.. examples]);
+            return value;
+        }
     }
 
     /// <summary>An app has the preset that it names, or the one with its own name.</summary>

@@ -27,6 +27,8 @@ public sealed record Monitoring(string Cluster)
 
     public bool Alerts { get; init; }
 
+    public AlertTuning AlertTuning { get; init; } = new(MapValue.Empty);
+
     public SourceSpan AlertsSpan { get; init; }
 
     public bool Dashboard { get; init; }
@@ -105,6 +107,23 @@ public sealed record Monitoring(string Cluster)
             : null;
 }
 
+/// <summary>The mapping below <c>prometheus.alerts</c>.</summary>
+public sealed record AlertTuning(MapValue Source)
+{
+    /// <summary>By the name of an alert: its changes, or whether it is on.</summary>
+    public MapValue Rules => Source.Map("rules");
+
+    public bool IsOff(string alert) => Rules.Flag(alert) is false;
+
+    /// <summary>Null if the alert keeps its own <c>for</c>.</summary>
+    public string? DurationOf(string alert) => Rules.Map(alert).Text("for");
+
+    /// <summary>The labels that the inventory sets for an alert. Each value is a string.</summary>
+    public MapValue LabelsOf(string alert) =>
+        Merge.Maps(Source.Map("labels"), Rules.Map(alert).Map("labels"))
+            .Select(label => label.Value is ScalarValue value ? ScalarValue.From(value.Spelling) : label.Value);
+}
+
 /// <summary>The values of <c>scrape_agents</c>, from the fewest agents to the most.</summary>
 public enum ScrapedAgents
 {
@@ -134,6 +153,10 @@ public sealed record ScrapeJob(string Name, ServiceSelector Selector, SourceSpan
 
     /// <summary>The words of <c>consul_labels</c>: names of labels, and <see cref="TargetLabels.AllMeta"/>.</summary>
     public required NameSet ConsulLabels { get; init; }
+
+    /// <summary>The job's <c>labels</c>, which have the same value for all targets.</summary>
+    public ImmutableSortedDictionary<string, string> Labels { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
 
     public string? MetricsPath { get; init; }
 

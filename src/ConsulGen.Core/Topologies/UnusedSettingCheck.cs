@@ -54,6 +54,7 @@ public static class UnusedSettingCheck
         CheckErrorLogs(topology, findings);
         CheckPortSets(inventory, topology, findings);
         CheckScrapeCa(inventory, topology, findings);
+        CheckExternalNames(topology, findings);
         foreach (var balancer in topology.LoadBalancers)
             if (balancer.Sources.Entry?.NodeId is { Kind: not ScalarKind.Null } id)
                 Report(findings, id.Span, "node_id", "a load balancer runs no agent", "Remove it.");
@@ -242,6 +243,28 @@ public static class UnusedSettingCheck
                 $"port_sets.{set.Key}",
                 "no host chooses it",
                 $"Set `port_set: {set.Key.Truncate()}` on a datacenter, role, group or host. Or remove it."
+            );
+    }
+
+    private static void CheckExternalNames(Topology topology, FindingBag findings)
+    {
+        var withNames = topology.Agents.Where(agent => CertificateNames.ListAdded(agent).Any());
+        foreach (var agents in withNames.GroupBy(agent => agent.Security.Tls!.Find("names")!.KeySpan))
+            if (!agents.Any(UsesNames))
+                Report(
+                    findings,
+                    agents.Key,
+                    "tls.names",
+                    "another program issues these certificates, and Prometheus verifies none of these names",
+                    "Add the names where you issue the certificates, and remove this key."
+                );
+
+        bool UsesNames(Agent agent) =>
+            !agent.HasExternalCertificates
+            || agent.Tls.GetsCertificate
+            || (
+                topology.Monitoring is not null
+                && CertificateNames.ListAdded(agent).Any(name => name.Text == CertificateNames.FindExternalName(agent))
             );
     }
 

@@ -20,6 +20,12 @@ public static class ImportRules
     /// <summary>A key that Consul doesn't have. The lint rule has the same name.</summary>
     public const string UnknownKey = "unknown-agent-key";
 
+    /// <summary>A value that systemd or supervisor can't read. The lint rule has the same name.</summary>
+    public const string InvalidDirective = "invalid-directive";
+
+    /// <summary>A name that systemd or supervisor doesn't know. The lint rule has the same name.</summary>
+    public const string MisspelledDirective = "misspelled-directive";
+
     /// <summary>A service that a later one with its ID replaces. The lint rule has the same name.</summary>
     public const string DuplicateServiceId = "duplicate-service-id";
 
@@ -49,7 +55,8 @@ public static class ImportRules
 
     /// <summary>Whether the user must resolve such a message before the inventory can be built.</summary>
     public static bool IsTodo(string rule) =>
-        rule is Todo or LeftOut or IgnoredLine or UnknownKey or DuplicateServiceId;
+        rule is Todo or LeftOut or IgnoredLine or UnknownKey or DuplicateServiceId
+        || rule is InvalidDirective or MisspelledDirective;
 
     public static Severity SeverityOf(string rule) =>
         rule switch

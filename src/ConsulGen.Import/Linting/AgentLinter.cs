@@ -78,6 +78,10 @@ public sealed class AgentLinter
                 findings.Add(found with { Rule = ConfigText.SyntaxRule });
             else if (found.Rule is ImportRules.UnknownKey or ImportRules.DuplicateServiceId or Limits.Rule)
                 findings.Add(found);
+            else if (found.Rule is ImportRules.InvalidDirective)
+                findings.Add(found with { Severity = Severity.Error });
+            else if (found.Rule is ImportRules.MisspelledDirective)
+                findings.Add(found);
         foreach (var found in import.Unresolved.Where(f => f.Rule == ImportRules.Todo))
             findings.Add(ConfigText.SyntaxRule, found.Span, found.Message, "Render the template, and lint the result.");
         if (import.Hosts == 0 && findings.Findings.Count == 0)

@@ -24,7 +24,11 @@ internal static class ProgramReader
         var launches = new List<Launch>();
         foreach (var (name, lines) in ListPrograms(file).Where(program => program.Name == (only ?? program.Name)))
             if (ReadCommand(name, lines, running, findings) is var (span, command))
-                launches.Add(AddOptions(new(span, name, command) { Directives = [.. lines] }, directory, findings));
+            {
+                var launch = new Launch(span, name, command) { Directives = CheckOptions(name, lines, findings) };
+                launches.Add(AddOptions(launch, directory, findings));
+            }
+
         if (launches.Count > 0 || UnreadFiles.MentionsAgent(source.Text))
             ReportBroken(file, source, findings);
         return launches;
@@ -58,6 +62,34 @@ internal static class ProgramReader
                     "Use the new name with `supervisorctl`. Move the group's other programs to a file of their own."
                 );
         }
+    }
+
+    /// <summary>Reports the options that supervisor can't use, and returns the others.</summary>
+    private static ImmutableArray<IniLine> CheckOptions(string program, List<IniLine> options, FindingBag findings)
+    {
+        var valid = new OrderedDictionary<string, IniLine>();
+        foreach (var line in options)
+        {
+            var (name, value) = line.Setting!.Value;
+            if (DirectiveProblem.FindInSupervisorName(name) is { } typo)
+            {
+                // Such an option can be for another kind of section.
+                if (line.Section != "DEFAULT")
+                    findings.Add(ImportRules.MisspelledDirective, line.Span, typo.Message, typo.Help);
+            }
+            else if (name != "command" && SupervisorWords.Expand(value, program) is null)
+                ReportBroken(line.Span, "A percent sign starts no expression.", "Write `%%` for it.", findings);
+            else if (DirectiveProblem.FindInSupervisorValue(name, value.Trim()) is { } problem)
+                findings.Add(ImportRules.InvalidDirective, line.Span, problem.Message, problem.Help);
+            else
+                valid[name] = line;
+        }
+
+        foreach (var (name, problem) in DirectiveProblem.FindSupervisorConflicts(Read))
+            findings.Add(ImportRules.InvalidDirective, valid[name].Span, problem.Message, problem.Help);
+        return [.. valid.Values];
+
+        string? Read(string name) => valid.TryGetValue(name, out var line) ? line.Setting?.Value : null;
     }
 
     /// <summary>One such mistake keeps supervisor from starting any program.</summary>

@@ -89,10 +89,11 @@ internal static partial class UnitReader
             && paths.TrueForAll(path => runtime.Contains(StandardDirectories.Current(path).TrimEnd('/')));
     }
 
-    /// <summary>The directives of a unit's <c>[Service]</c> section as they are, each with its position.</summary>
+    /// <summary>The directives of a unit's <c>[Service]</c> section that are valid, each with its position.</summary>
     public static MapValue ReadService(ImmutableArray<UnitFile> files) =>
         MapValue.Sorted(
             from line in MergeDirectives(files)
+            where UnitSyntax.FindProblem(line) is null
             let value = new ScalarValue(ScalarKind.String, line.Setting!.Value.Value) { Origin = new(line.Span) }
             group (Value)value by line.Setting!.Value.Key into values
             select new Entry(
@@ -122,7 +123,7 @@ internal static partial class UnitReader
     public static IEnumerable<IniLine> ListDirectives(ImmutableArray<UnitFile> files, string section) =>
         from file in files
         from line in file.Directives
-        where line.Section == section && UnitSyntax.IsDirective(line)
+        where line.Section == section && UnitSyntax.IsRead(line)
         where !LaunchSettings.IsOfBundle(file.Source) || !StartGuards.IsGuard(line)
         select line;
 

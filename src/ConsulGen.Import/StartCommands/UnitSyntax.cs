@@ -19,6 +19,8 @@ internal static partial class UnitSyntax
                     ReportBroken(line, "A heading must end with `]`.", "Put a comment into a line of its own.");
                 else if (ExplainIgnored(line) is var (cause, help))
                     findings.Add(ImportRules.IgnoredLine, line.Span, $"systemd ignores this line. {cause}", help);
+                else if (FindProblem(line) is var (rule, problem))
+                    findings.Add(rule, line.Span, problem.Message, problem.Help);
         }
 
         var starts = service.FindAll(line => line.Setting?.Key == "ExecStart");
@@ -38,6 +40,32 @@ internal static partial class UnitSyntax
 
     /// <summary>Whether a line has the form of a directive. systemd needn't know its name.</summary>
     public static bool IsDirective(IniLine line) => line.Setting is var (key, _) && Name().IsMatch(key);
+
+    /// <summary>Whether systemd reads at least a part of a line. It can still read the other items of a list.</summary>
+    public static bool IsRead(IniLine line) =>
+        IsDirective(line)
+        && (
+            FindProblem(line) is null
+            || DirectiveTable
+                .Systemd.Find(line.Setting!.Value.Key)
+                .Any(directive => directive.Section == line.Section && directive.Type.HasParts)
+        );
+
+    /// <summary>What the table of directives says against a line, with the name of its rule.</summary>
+    public static (string Rule, DirectiveProblem Problem)? FindProblem(IniLine line)
+    {
+        if (line is not { Section: "Unit" or "Service" or "Install", Setting: var (name, value) })
+            return null;
+        if (DirectiveProblem.FindInSystemdName(name) is { } typo)
+            return (ImportRules.MisspelledDirective, typo);
+        // An open quote in the agent's command has its own finding.
+        if (name == "ExecStart" && SystemdWords.Split(value) is null)
+            return null;
+        var problem =
+            DirectiveProblem.FindInSystemdSection(line.Section, name)
+            ?? DirectiveProblem.FindInSystemdValue(line.Section, name, value);
+        return problem is null ? null : (ImportRules.InvalidDirective, problem);
+    }
 
     private static (string Cause, string Help)? ExplainIgnored(IniLine line)
     {

@@ -40,8 +40,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         CollectBackup(old.ActiveBackup, next.ActiveBackup, changes);
         if (!old.Apps.IsEmpty || !next.Apps.IsEmpty)
             CollectApps(old, next, changes);
-        // Only load balancers can change the names in a certificate without any other change.
-        if (_hasLoadBalancers || changes.Count > 0)
+        // Only load balancers and `tls.names` can change the names in a certificate without any other change.
+        if (_hasLoadBalancers || changes.Count > 0 || !IsSame(old.Security.Tls?["names"], next.Security.Tls?["names"]))
             CollectCertificateNames(old, next, changes);
         if (changes.Count == 0)
             return [];

@@ -88,7 +88,9 @@ internal sealed class ClusterDifferences(TopologyChange change, ClusterObjects o
     {
         var old = change.Old.Monitoring?.Source;
         var next = change.New.Monitoring?.Source;
-        var settings = Difference.Split("prometheus", old?.Without("jobs"), next?.Without("jobs"));
+        var settings = Difference.Split("prometheus", Shorten(old), Shorten(next));
+        if (change is { Old.Monitoring: { Alerts: true } oldOne, New.Monitoring: { Alerts: true } newOne })
+            settings = settings.Concat(CompareAlerts(oldOne.AlertTuning.Source, newOne.AlertTuning.Source));
         foreach (var (path, before, after) in settings)
             yield return Create(path, before, after) with { OldOwner = old, NewOwner = next };
 
@@ -99,6 +101,18 @@ internal sealed class ClusterDifferences(TopologyChange change, ClusterObjects o
                     OldOwner = job.Old as MapValue,
                     NewOwner = job.New as MapValue,
                 };
+
+        // A mapping below `alerts` also stands for `true`.
+        static MapValue? Shorten(MapValue? prometheus) =>
+            prometheus?["alerts"] is MapValue alerts
+                ? prometheus.Without("jobs").With("alerts", new ScalarValue(ScalarKind.Boolean, "true")
+                {
+                    Origin = alerts.Origin,
+                })
+                : prometheus?.Without("jobs");
+
+        static IEnumerable<(string Path, Value? Old, Value? New)> CompareAlerts(MapValue old, MapValue next) =>
+            Difference.Split("prometheus.alerts", old, next);
     }
 
     private static Difference Create(string key, Value? old, Value? next) => new(key, key, old, next);

@@ -162,6 +162,7 @@ internal sealed class UncheckedChanges(
             ["backup", "textfile_dir"] => "Only the host shows whether the node exporter reads this directory.",
             ["certificates"] => "The inventory doesn't show whether all hosts and callers trust the other CA.",
             ["apps"] or ["clients"] => "The inventory doesn't show which jobs or data must move away first.",
+            ["certificate"] => "Callers that still use a removed name will reject the certificate.",
             ["config_entries", ..] =>
                 "ConsulGen checks that Consul accepts this entry, but not all that it does to your traffic.",
             ["consul", "version"] =>
@@ -178,6 +179,7 @@ internal sealed class UncheckedChanges(
             ["nginx", Nginx.FirstRule] => "`allow` and `deny` change their order, and the first that matches decides.",
             ["nginx" or "supervisor" or "systemd", ..] => "ConsulGen can't tell whether this override is harmless.",
             ["prometheus", "alertmanagers"] => "The inventory doesn't show whom these Alertmanagers notify.",
+            ["prometheus", "alerts", _, ..] => "The inventory doesn't show whom an alert must reach, and how soon.",
             ["prometheus", "remote_write"] => "The inventory doesn't show who reads these remote storages.",
             ["prometheus", ..] => "It can make Prometheus drop samples, or scrape other targets.",
             ["secrets", VipPassword.Name] => "The inventory doesn't show whether each load balancer has this file.",

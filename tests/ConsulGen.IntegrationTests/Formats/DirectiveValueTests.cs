@@ -57,16 +57,6 @@ public class DirectiveValueTests
     [ConditionalFact(Python)]
     public void supervisor_agrees()
     {
-        const string ReadEach = """
-            import sys
-            from supervisor.options import ServerOptions
-            for path in sys.argv[1:]:
-                try:
-                    ServerOptions().realize(['-c', path])
-                    print(path)
-                except SystemExit:
-                    pass
-            """;
         using var directory = new ScratchDirectory();
         var cases = ListCases("supervisor").ToList();
         var files = new List<string>();
@@ -76,7 +66,7 @@ public class DirectiveValueTests
             files.Add(directory.Write($"{i}.conf", $"[supervisord]\n[program:a]\ncommand=/bin/true\n{option}\n"));
         }
 
-        var accepted = Run.Program(Programs.Path(Python), ["-W", "ignore", "-c", ReadEach, .. files]).Out.Split('\n');
+        var accepted = ListAcceptedBySupervisor(files);
 
         AssertAgreement(cases, i => accepted.Contains(files[i]));
     }
@@ -115,6 +105,21 @@ public class DirectiveValueTests
             string[] arguments = ["-t", "-q", "-p", directory.Path, "-c", config, "-e", "stderr"];
             return Run.Program(Programs.Path("nginx"), arguments).ExitCode == 0;
         }
+    }
+
+    internal static string[] ListAcceptedBySupervisor(List<string> files)
+    {
+        const string ReadEach = """
+            import sys
+            from supervisor.options import ServerOptions
+            for path in sys.argv[1:]:
+                try:
+                    ServerOptions().realize(['-c', path])
+                    print(path)
+                except SystemExit:
+                    pass
+            """;
+        return Run.Program(Programs.Path(Python), ["-W", "ignore", "-c", ReadEach, .. files]).Out.Split('\n');
     }
 
     /// <summary>Turns a parameter into a value of the directive <c>server</c>. Null unless it is a word.</summary>

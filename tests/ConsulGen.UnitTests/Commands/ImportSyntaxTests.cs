@@ -72,6 +72,11 @@ public sealed class ImportSyntaxTests : IDisposable
     [InlineData(Unit, Service + "\n[Install] # at boot", "must end with `]`")]
     [InlineData(Unit, "[service]\nExecStart=" + Start, "skips the whole section")]
     [InlineData(Unit, "User=svc\n" + Service, "outside of a section")]
+    [InlineData(Unit, Service + "\nRestart=allways", "can't read this value of `Restart`")]
+    [InlineData(Unit, Service + "\nStartLimitIntervalSec=0", "in the section `Service`")]
+    [InlineData(Unit, Service + "\n[Unit]\nAfter=a.target,b.service", "can't read this value of `After`")]
+    [InlineData(Program, Command + "\nautorestart=always", "can't read this value of `autorestart`")]
+    [InlineData(Program, Command + "\nnumprocs=2", "several processes")]
     [InlineData(Program, Command + "\n-ui", "neither a section nor an option")]
     [InlineData(Program, Command + " -node='a #b'", "A quote isn't closed")]
     [InlineData(Program, Command + " -node-meta=a:1%", "percent sign")]
@@ -84,6 +89,21 @@ public sealed class ImportSyntaxTests : IDisposable
         Assert.NotEqual(0, lint.ExitCode);
         Assert.Contains(message, lint.Out);
         Assert.Matches("consulgen:todo.*" + Regex.Escape(message), Import().Inventory);
+    }
+
+    [Theory]
+    [InlineData(Unit, Service + "\nMemoryMax=4GB", "error invalid-directive")]
+    [InlineData(Unit, Service + "\nEnvironment=A", "error invalid-directive")]
+    [InlineData(Unit, Service + "\nLimitNOFLIE=1", "warning misspelled-directive")]
+    [InlineData(Program, Command + "\nstopsignal=TREM", "error invalid-directive")]
+    [InlineData(Program, Command + "\nstartsec=1", "warning misspelled-directive")]
+    public void a_wrong_directive_has_one_finding(string path, string text, string expected)
+    {
+        _host.WriteExactly(path, text);
+
+        var lines = Tool.Run("lint", _host.Path).Out.Split('\n');
+
+        Assert.Contains(expected, Assert.Single(lines, line => line.Contains("-directive:")));
     }
 
     [Theory]

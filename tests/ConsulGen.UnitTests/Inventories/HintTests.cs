@@ -68,6 +68,9 @@ public sealed class HintTests
     [InlineData(Job + "filter: x } } }", "`relabel_configs`", "")]
     [InlineData(Job + "node_meta: {} } } }", "__meta_consul_metadata_", "")]
     [InlineData(Job + "consul_sd_configs: [] } } }", "Move its `services`", "")]
+    [InlineData(Job + "static_configs: [] } } }", "consul-own.scrape.yml", "")]
+    [InlineData("prometheus: { rule_files: [a.yml] }", "consul-own.rules.yml", "")]
+    [InlineData("prometheus: { alertmanagers: [{ consul_sd_configs: [{ server: a }] }] }", "fixed addresses", "")]
     [InlineData(Job + "wibble: 1 } } }", "explain prometheus.jobs.NAME`", "")]
     [InlineData(
         "gossip: true\nsecrets: { gossip_key: { file: files/gossip.key } }",

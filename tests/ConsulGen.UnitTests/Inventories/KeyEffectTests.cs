@@ -37,7 +37,7 @@ public sealed class KeyEffectTests
         ["kv.x"] = "{ value: a }",
         ["lint.custom.x"] = "{ for: host, assert: 'false', message: A rule. }",
         ["prepared_queries.x"] = "{ service: web }",
-        ["prometheus"] = "{ scrape_agents: true }",
+        ["prometheus"] = "{ scrape_agents: true, alertmanagers: [] }",
         [Balancers] = "{ listeners: { servers: [server] }, hosts: { lb1: { address: 10.0.2.1 } } }",
         [External] = "{ address: 10.0.9.9, registered_by: s1, services: { nfs: { port: 2049 } } }",
     };
@@ -85,7 +85,7 @@ public sealed class KeyEffectTests
     [MemberData(nameof(Keys))]
     public void a_key_has_an_effect_or_gets_a_finding(string key)
     {
-        var path = key.Split('.');
+        var path = key.Replace("alerts.rules.x", "alerts.rules.ConsulAgentDown", StringComparison.Ordinal).Split('.');
         var without = Outcomes.GetOrAdd(CreateInventory(path, value: null), yaml => Describe(Inputs.Compile(yaml)));
         var attempts = ListValues(key).Select(value => Inputs.Compile(CreateInventory(path, value)));
         var accepted = attempts.Where(inventory => !inventory.Findings.Any(OwnKeys.IsRejection)).Take(2).ToList();
@@ -144,6 +144,8 @@ public sealed class KeyEffectTests
             where !file.Path.EndsWith(".py", StringComparison.Ordinal)
             select $"{file.Path}\n{file.Text}";
         var secrets = inventory.Topology.RequiredSecrets.Clusters.SelectMany(cluster => cluster.Values);
+        var names = inventory.Topology.RequiredSecrets.Clusters.SelectMany(c => c.Certificates, (_, one) => one.Names);
+        files = files.Concat(names.Select(ofOne => string.Join(' ', ofOne)));
         return string.Join('\n', [.. findings, .. files, .. secrets.Select(secret => $"{secret.Kind}")]);
     }
 }

@@ -26,6 +26,9 @@ public sealed record AlertMetric(string Alert, string Name, bool IsReadFromClien
         "consul.server.isLeader",
     ];
 
+    /// <inheritdoc cref="AlertRulesEmitter.ListPossibleNames"/>
+    public static List<string>? ListAlertNames(Topology topology) => AlertRulesEmitter.ListPossibleNames(topology);
+
     /// <summary>Finds the metrics in the generated alerts, in their order. The topology must have alerts.</summary>
     public static List<AlertMetric> List(Topology topology)
     {

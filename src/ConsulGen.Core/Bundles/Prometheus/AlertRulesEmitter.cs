@@ -16,10 +16,10 @@ internal sealed class AlertRulesEmitter : ITopologyEmitter
             yield break;
         var templates = topology.Templates;
         var model = new AlertsModel(topology);
-        var rules = templates.Render(Template, Escapes.Yaml, model);
+        var rules = Render(topology, model);
         yield return new BundleFile("prometheus/rules/consul.rules.yml", rules);
 
-        var alerts = ReadAlerts(rules, templates);
+        var alerts = ReadAlerts(rules, topology);
         var runbook = new RunbookModel(alerts, model.Backups.Count > 0, !topology.AreSeparate);
         yield return new BundleFile(
             "prometheus/rules/README.md",
@@ -34,18 +34,43 @@ internal sealed class AlertRulesEmitter : ITopologyEmitter
     }
 
     /// <summary>The bundle's alerts. Empty if a team's template has a problem.</summary>
-    public static List<Alert> ListAlerts(Topology topology)
+    public static List<Alert> ListAlerts(Topology topology) =>
+        ReadAlerts(Render(topology, new AlertsModel(topology)), topology);
+
+    /// <summary>The alerts that the template can write, even if this inventory doesn't get all of them.</summary>
+    /// <returns>Null if a team's template has a problem.</returns>
+    public static List<string>? ListPossibleNames(Topology topology)
     {
         var templates = topology.Templates;
-        return ReadAlerts(templates.Render(Template, Escapes.Yaml, new AlertsModel(topology)), templates);
+        var text = templates.FindReplacement(Template)?.Text ?? TemplateSet.BuiltInText(Template);
+        var written = Regex.Matches(text, """\balert: *["']?(\w+)""").Select(match => match.Groups[1].Value);
+        var rules = templates.Render(Template, Escapes.Yaml, new AlertsModel(topology));
+        return rules == "" ? null : [.. written.Union(ReadAlerts(rules, topology).Select(alert => alert.Name))];
     }
 
-    private static List<Alert> ReadAlerts(string rules, TemplateSet templates)
+    private static string Render(Topology topology, AlertsModel model)
+    {
+        var rules = topology.Templates.Render(Template, Escapes.Yaml, model);
+        var tuning = topology.Monitoring!.AlertTuning;
+        return !tuning.Source.IsEmpty && Parse(rules, topology.Templates) is { } file
+            ? TunedAlerts.Write(file, tuning)
+            : rules;
+    }
+
+    private static YamlMapping? Parse(string rules, TemplateSet templates)
     {
         var findings = new FindingBag();
         var root = YamlReader.Read(new SourceText(Template, rules), findings);
-        if (findings.Findings is [var first, ..])
-            templates.Reject(Template, $"Line {first.Span.Line} of the result isn't valid YAML. {first.Message}");
+        if (findings.Findings is not [var first, ..])
+            return root;
+        templates.Reject(Template, $"Line {first.Span.Line} of the result isn't valid YAML. {first.Message}");
+        return null;
+    }
+
+    private static List<Alert> ReadAlerts(string rules, Topology topology)
+    {
+        var root = Parse(rules, topology.Templates);
+        var tuning = topology.Monitoring!.AlertTuning;
         return
         [
             .. from @group in Items(root?["groups"])
@@ -59,7 +84,8 @@ internal sealed class AlertRulesEmitter : ITopologyEmitter
                 Text(rule["labels"], "severity"),
                 Text(annotations, "summary"),
                 Text(annotations, "description"),
-                Text(annotations, "runbook_url")
+                Text(annotations, "runbook_url"),
+                [.. tuning.LabelsOf(Text(rule, "alert")).Without("severity").Entries.Select(l => $"{l.Key}={l.Value}")]
             ),
         ];
 
@@ -73,6 +99,7 @@ internal sealed class AlertRulesEmitter : ITopologyEmitter
 internal sealed record RunbookModel(List<Alert> Alerts, bool HasBackups, bool IsFederated) : ITemplateModel;
 
 /// <param name="Duration">How long the expression must be true before the alert fires.</param>
+/// <param name="AddedLabels">Those from the inventory except the severity, as <c>NAME=VALUE</c>.</param>
 internal sealed record Alert(
     string Name,
     string Expression,
@@ -80,7 +107,8 @@ internal sealed record Alert(
     string Severity,
     string Summary,
     string Description,
-    string RunbookUrl
+    string RunbookUrl,
+    List<string> AddedLabels
 ) : ITemplateModel
 {
     /// <summary>The description without the datacenter's label, which only Prometheus can fill in.</summary>

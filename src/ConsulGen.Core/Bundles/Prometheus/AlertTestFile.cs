@@ -3,9 +3,12 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
 
-/// <summary>Writes a test for promtool in which each built-in alert fires within ten minutes.</summary>
-internal static class AlertTestFile
+/// <summary>Writes a test for promtool in which each built-in alert fires.</summary>
+internal static partial class AlertTestFile
 {
+    /// <summary>After this time, each alert fires with its own <c>for</c>.</summary>
+    private const int UsualMinutes = 10;
+
     public static string Write(List<Alert> alerts, AlertsModel model, Topology topology) =>
         YamlWriter.Write(
             MapValue.InOrder(
@@ -16,7 +19,8 @@ internal static class AlertTestFile
             GeneratedComment.Text + "\nRun: promtool test rules consul.rules.test.yml"
         );
 
-    private static AlertCause Cause(string alert, AlertsModel model, Topology topology)
+    /// <param name="delay">The minutes by which the test is longer than usual.</param>
+    private static AlertCause Cause(string alert, int delay, AlertsModel model, Topology topology)
     {
         const string Server = ", role=\"server\"";
         const string Quantile = ", quantile=\"0.99\"";
@@ -37,7 +41,7 @@ internal static class AlertTestFile
             "ConsulProbeFailed" => OnTarget("probe_success", model.ProbeJobs[0]),
             "ConsulBlackboxExporterDown" => OnTarget("up", model.ProbeJobs[0]) with { Labels = [] },
             "ConsulNoLeader" => new([(Up("n1"), "1x60"), (Up("n2"), "1x60")], datacenter),
-            "ConsulLeaderFlaps" => new(leader.Flapping(dc), datacenter),
+            "ConsulLeaderFlaps" => new(leader.Flapping(dc, delay), datacenter),
             "ConsulUnhealthy" => OnLeader("consul_autopilot_healthy"),
             "ConsulNoFailureTolerance" => OnLeader("consul_autopilot_failure_tolerance"),
             "ConsulCertificateExpires" => new(
@@ -59,6 +63,13 @@ internal static class AlertTestFile
             "ConsulBackupLate" => new(model.Backups.Select(LastBackup), datacenter),
             "ConsulSlowLeaderContact" => new(
                 [(Series("consul_raft_leader_lastContact", Quantile), "400x60"), leader.LeaderSeries(dc, "n1")],
+                datacenter
+            ),
+            "ConsulSlowCommit" when delay > 0 => new(
+                [
+                    (Series("consul_raft_commitTime_sum"), "0+350x60"),
+                    (Series("consul_raft_commitTime_count"), "0+1x60"),
+                ],
                 datacenter
             ),
             "ConsulSlowCommit" => new(
@@ -103,10 +114,13 @@ internal static class AlertTestFile
 
     private static MapValue Test(Alert alert, AlertsModel model, Topology topology)
     {
-        var cause = Cause(alert.Name, model, topology);
+        var tuning = topology.Monitoring!.AlertTuning;
+        var delay = CountMinutes(tuning.DurationOf(alert.Name) ?? "");
+        var cause = Cause(alert.Name, delay, model, topology);
         (string, string)[] ofRule = [(Monitoring.ClusterLabel, model.Cluster), ("severity", alert.Severity)];
+        var labels = Texts([.. cause.Labels, .. ofRule]).Entries.Select(label => (label.Key, label.Value));
         var expected = MapValue.InOrder(
-            ("exp_labels", Texts([.. cause.Labels, .. ofRule])),
+            ("exp_labels", ScrapeConfig.AddSettings([.. labels], tuning.LabelsOf(alert.Name))),
             (
                 "exp_annotations",
                 Texts(
@@ -117,11 +131,14 @@ internal static class AlertTestFile
             )
         );
         var test = MapValue.InOrder(
-            ("eval_time", "10m"),
+            ("eval_time", $"{UsualMinutes + delay}m"),
             ("alertname", alert.Name),
             ("exp_alerts", new ListValue([expected]))
         );
-        var series = cause.Series.DistinctBy(s => s.Name).Select(s => Texts(("series", s.Name), ("values", s.Values)));
+        var series =
+            from one in cause.Series.DistinctBy(one => one.Name)
+            let values = one.Values.Replace("x60", $"x{60 + (4 * delay)}", StringComparison.Ordinal)
+            select Texts(("series", one.Name), ("values", values));
         return MapValue.InOrder(
             ("name", alert.Name),
             ("interval", "15s"),
@@ -134,6 +151,19 @@ internal static class AlertTestFile
                 filled.Replace($"{{{{ $labels.{label.Name} }}}}", label.Value, StringComparison.Ordinal)
             );
     }
+
+    /// <summary>A duration of Prometheus in minutes, rounded up.</summary>
+    private static int CountMinutes(string duration)
+    {
+        var seconds =
+            from part in DurationPart().Matches(duration)
+            let unit = part.Value[^1] switch { 'd' => 86400, 'h' => 3600, 'm' => 60, _ => 1 }
+            select int.Parse(part.Value[..^1], CultureInfo.InvariantCulture) * unit;
+        return (seconds.Sum() + 59) / 60;
+    }
+
+    [GeneratedRegex("[0-9]{1,4}[dhms]")]
+    private static partial Regex DurationPart();
 
     private static MapValue Texts(params (string Key, string Text)[] entries) =>
         MapValue.InOrder(entries.Select(e => (e.Key, (Value)ScalarValue.From(e.Text))));

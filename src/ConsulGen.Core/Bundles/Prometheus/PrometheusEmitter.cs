@@ -122,12 +122,14 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         var hasCertificatePerCluster =
             monitoring.HasSeparateClusters && ScrapeTls.Client(monitoring, topology.Agents) is not null;
         var agentsWithAddress = topology.Agents.Where(a => a.Address.Length > 0 && a.Pool is null);
-        // A scrape job has only one scheme, one token and one client certificate.
+        // A scrape job has only one scheme, one token, one client certificate and one name to verify.
         var groups =
             from agent in agentsWithAddress
             where monitoring.Scrapes(agent)
             let cluster = hasCertificatePerCluster ? agent.Acl.Primary : null
-            group agent by (Port: MetricsPort.Find(agent), Token: ScrapeToken.FileFor(monitoring, agent), cluster);
+            let port = MetricsPort.Find(agent)
+            let serverName = port == "https" ? CertificateNames.FindExternalName(agent) : null
+            group agent by (Port: port, Token: ScrapeToken.FileFor(monitoring, agent), cluster, ServerName: serverName);
         foreach (var group in groups.OrderBy(g => g.Key.Port, StringComparer.Ordinal))
         {
             if (group.Key.Port is not { } port)
@@ -137,6 +139,8 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             var hasOwnToken = group.Key.Token is not null && group.Key.Token != monitoring.TokenFile;
             if (hasCertificatePerCluster || hasOwnToken)
                 name += "@" + agents[0].Acl.Primary;
+            if (group.Key.ServerName is { } verified)
+                name += "@" + verified;
             var job = StartAgentJob(port, agents, monitoring);
             job.Add(("static_configs", new ListValue([.. agents.Select(a => Target(a, port, monitoring))])));
             yield return new ScrapeConfig(name, job) { JobLabel = Monitoring.AgentJob };
@@ -156,10 +160,10 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         AddToken(job, ScrapeToken.FileFor(monitoring, agents[0]));
         if (port != "https")
             return job;
+        var serverName = CertificateNames.FindExternalName(agents[0]);
         // The machines of a pool can share a certificate. It has none of their addresses, so verify its first name.
-        string? serverName = null;
         if (agents is [{ Pool: not null, Tls.GetsCertificate: false } pool])
-            serverName = CertificateNames.ForAgent(pool, [])[0]["DNS:".Length..];
+            serverName ??= CertificateNames.ForAgent(pool, [])[0]["DNS:".Length..];
         AddTls(job, agents, monitoring, serverName);
         return job;
     }
@@ -355,7 +359,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             var access = new List<(string, Value)>(2);
             AddToken(access, ScrapeToken.FileFor(monitoring, datacenter.Agents.FirstOrDefault()));
             if (asked.Scheme == "https")
-                AddTls(access, entrance.Agents, monitoring);
+                AddTls(access, entrance.Agents, monitoring, asked.ServerName);
             yield return new ConsulEndpoint(
                 datacenter,
                 [

@@ -92,10 +92,15 @@ internal sealed class LeaderMetric
     }
 
     /// <summary>The servers' series in a test in which the leader changes often.</summary>
-    public ImmutableArray<(string Series, string Values)> Flapping(string datacenter) =>
-        _hasGauge
-            ? [($"{IsLeader}{{{Labels(datacenter, "n1")}}}", "1x4 0x4 1x4 0x4 1x4 0x4 1x40")]
+    /// <param name="delay">The minutes by which the test is longer than usual.</param>
+    public ImmutableArray<(string Series, string Values)> Flapping(string datacenter, int delay)
+    {
+        // Each of these takes two and a half minutes.
+        var changes = string.Concat(Enumerable.Repeat("1x4 0x4 ", 3 + ((delay + 1) / 2)));
+        return _hasGauge
+            ? [($"{IsLeader}{{{Labels(datacenter, "n1")}}}", changes + "1x40")]
             : [.. Enumerable.Range(1, 3).Select(i => ($"{LastContact}{{{Labels(datacenter, $"n{i}")}}}", "0+12x60"))];
+    }
 
     private string Labels(string datacenter, string node) =>
         $"datacenter=\"{datacenter}\", {_agents}, node=\"{node}\", role=\"server\"";

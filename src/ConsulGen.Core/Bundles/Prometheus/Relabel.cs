@@ -47,7 +47,7 @@ internal static class Relabel
             select instance,
         ];
 
-    /// <summary>The rules for <c>consul_labels</c> and <c>meta_labels</c>.</summary>
+    /// <summary>The rules for <c>consul_labels</c>, <c>meta_labels</c> and <c>labels</c>.</summary>
     public static IEnumerable<Value> CopyLabels(ScrapeJob job)
     {
         if (job.CopiesAllMeta)
@@ -56,6 +56,8 @@ internal static class Relabel
             yield return CopyMeta(string.Join('|', job.MetaLabels.Order(StringComparer.Ordinal)), prefix: "");
         foreach (var (from, to) in TargetLabels.ListCopies(job))
             yield return Copy(from, to);
+        foreach (var (name, value) in job.Labels)
+            yield return Set(name, value);
     }
 
     /// <summary>

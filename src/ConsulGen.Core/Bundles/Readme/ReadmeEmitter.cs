@@ -225,6 +225,37 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
         group cluster.PathOf(copy.Reference.Text) by copy.Path! into file
         select new SecretFile(file.Key, [.. file]);
 
+    /// <summary>Prometheus's CA file, if it needs the CA of certificates that another program issues.</summary>
+    public string? ExternalCaFile =>
+        topology.Monitoring is { } monitoring
+            ? FindExternalFile(ScrapeTls.Ca(monitoring, topology.Agents.Where(a => a.HasExternalCertificates)))
+            : null;
+
+    /// <summary>Where the agents with such certificates have their CA.</summary>
+    public IEnumerable<string> ExternalCaSources =>
+        topology
+            .DistinctConfigs.Where(agent => agent.HasExternalCertificates)
+            .Select(agent => agent.Tls.Find(TlsSettings.Https, "ca_file")?.Value.ToString())
+            .OfType<string>()
+            .Distinct();
+
+    /// <summary>Prometheus's client certificate and key, if the user must issue them. Otherwise empty.</summary>
+    public IEnumerable<string> ExternalClientFiles =>
+        topology.Monitoring is { } monitoring
+        && ScrapeTls.Client(monitoring, topology.Agents.Where(a => a.HasExternalCertificates)) is var (file, key)
+        && FindExternalFile(file) is not null
+            ? [file, key]
+            : [];
+
+    /// <summary>Whether Prometheus verifies an external certificate by the address of its agent.</summary>
+    public bool VerifiesExternalAddresses =>
+        topology.Agents.Any(agent =>
+            agent is { HasExternalCertificates: true, Pool: null, Tls.GetsCertificate: false }
+            && topology.Monitoring?.Scrapes(agent) is true
+            && MetricsPort.Find(agent) == "https"
+            && CertificateNames.FindExternalName(agent) is null
+        );
+
     /// <summary>Prometheus's CA file, if it also needs the roots of the mesh.</summary>
     public string? MeshRootsFile =>
         topology.Monitoring is { } monitoring && ScrapeTls.NeedsRoots(topology)
@@ -232,6 +263,12 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
             : null;
 
     public IEnumerable<Check> Checks => _managed.Datacenters.Select(CreateCheck).OfType<Check>();
+
+    private string? FindExternalFile(string? path) =>
+        topology.DistinctConfigs.Any(agent => agent.HasExternalCertificates)
+        && PrometheusEmitter.ListCredentialFiles(topology).Contains(path)
+            ? path
+            : null;
 
     private IEnumerable<string> ListParts()
     {

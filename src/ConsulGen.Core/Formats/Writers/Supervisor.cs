@@ -4,22 +4,10 @@ namespace ConsulGen.Core.Formats;
 /// Values in supervisor's files. Python reads them: it interpolates <c>%</c>, and cuts a value at <c>;</c> or <c>#</c>
 /// after a space, even within quotes.
 /// </summary>
-public static partial class Supervisor
+public static class Supervisor
 {
     /// <summary>The option that sends a program's errors into the log of its output. It is off by default.</summary>
     public const string RedirectOption = "redirect_stderr";
-
-    private static readonly string[] Numbers =
-    [
-        "numprocs",
-        "numprocs_start",
-        "priority",
-        "startretries",
-        "startsecs",
-        "stderr_logfile_backups",
-        "stdout_logfile_backups",
-        "stopwaitsecs",
-    ];
 
     /// <summary>The user's options that supervisor ignores while <see cref="RedirectOption"/> is on.</summary>
     public static IEnumerable<Entry> ListErrorLogOptions(MapValue options) =>
@@ -103,15 +91,15 @@ public static partial class Supervisor
             if (entry.Value is not ScalarValue { Kind: ScalarKind.Null })
             {
                 var value = PlainWord.OneLine(string.Join(',', OverrideValues.Read(entry)));
-                lines.Add(IniLine.CreateDirective(section, Key(entry.Key), ValidateValue(entry.Key, value)));
+                lines.Add(IniLine.CreateDirective(section, Key(entry.Key), CheckPercentSigns(value)));
             }
 
             file.Replace(section, entry.Key, lines);
         }
     }
 
-    /// <summary>Checks the value, because supervisor starts no program at all if one value is invalid.</summary>
-    private static string ValidateValue(string key, string value)
+    /// <summary>supervisor starts no program at all if a percent sign starts no expression.</summary>
+    private static string CheckPercentSigns(string value)
     {
         for (var i = value.IndexOf('%', StringComparison.Ordinal); i >= 0; i = value.IndexOf('%', i + 2))
         {
@@ -121,16 +109,6 @@ public static partial class Supervisor
                 break;
         }
 
-        // Only supervisor knows what an expression such as %(ENV_X)s expands to, so skip the other checks.
-        if (value.Contains("%(", StringComparison.Ordinal))
-            return value;
-        var isNumber = int.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _);
-        if (Numbers.Contains(key) && !isNumber)
-            throw new FormatException("Write a whole number.");
-        if (key.EndsWith("_maxbytes", StringComparison.Ordinal) && !ByteSize().IsMatch(value))
-            throw new FormatException("Write a whole number of bytes, or one with KB, MB or GB, such as `50MB`.");
-        if (key == "process_name" && value.AsSpan().ContainsAny(' ', ':', '/'))
-            throw new FormatException("Remove spaces, colons and slashes.");
         return value;
     }
 
@@ -142,7 +120,4 @@ public static partial class Supervisor
             return key;
         throw new FormatException("Use only lower-case letters and `_` in the name, such as `startsecs`.");
     }
-
-    [GeneratedRegex(@"^ *[-+]?[0-9]+ *([kKmMgG][bB])?\z")]
-    private static partial Regex ByteSize();
 }

@@ -83,7 +83,7 @@ public sealed class TemplateSet
             if (template is not null)
                 replacements[name] = new OwnTemplate(entry, source, template);
             else
-                findings.Add(OwnTemplate.Describe(name, source, problem!));
+                findings.Add(OwnTemplate.Describe(name, source, AddAlertHelp(name, source, problem!)));
             // A model's own `role` or `hosts` can have other values.
             if (template is not null && !LoadBuiltIn(name).Uses("role") && !LoadBuiltIn(name).Uses("hosts"))
                 foreach (var mistake in ComparedNames.FindMistakes(template))
@@ -200,6 +200,16 @@ public sealed class TemplateSet
         _replacements.TryGetValue(name, out var own)
             ? new(MapValue.Sorted(Variables.Entries.Where(variable => own.Template.Uses(variable.Key))))
             : default;
+
+    /// <summary>Prometheus's own templates, such as <c>{{ $labels.node }}</c>, have Liquid's braces.</summary>
+    private static TemplateProblem AddAlertHelp(string name, SourceText source, TemplateProblem problem) =>
+        name == "alerts.yml" && Regex.IsMatch(source.Line(problem.SpanIn(source).Line), @"\{\{[^}]*(\$\w| \.[A-Z])")
+            ? problem with
+            {
+                Help = "Put Prometheus's braces between `{% raw %}` and `{% endraw %}`. Or use no template: "
+                    + OwnPrometheusFiles.AlertHelp,
+            }
+            : problem;
 
     private static Template ParseBuiltIn(string name)
     {

@@ -102,6 +102,16 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             "ConsulGen writes the discovery. Move its `services`, `tags`, `refresh_interval` and `allow_stale` to the "
                 + "job, and remove the rest."
         ),
+        ("consul_labels", "static_configs targets file_sd_configs dns_sd_configs", OwnPrometheusFiles.JobHelp),
+        ("scrape_agents", "scrape_configs static_configs", OwnPrometheusFiles.JobHelp),
+        ("scrape_agents", "rule_files alert_rules", OwnPrometheusFiles.AlertHelp),
+        ("for", "alert annotations expr", OwnPrometheusFiles.AlertHelp),
+        (
+            "alert_relabel_configs",
+            "sd_configs",
+            "If Consul fails, Prometheus could find no Alertmanager to tell you. Use fixed addresses, as in "
+                + "`alertmanagers: [10.0.9.1:9093]`."
+        ),
     ];
 
     /// <summary>The prefix of ansible-consul's variables, which are often named like Consul's keys otherwise.</summary>

@@ -1,5 +1,6 @@
 using System.Net;
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
 
 namespace ConsulGen.Core.Topologies;
 
@@ -43,22 +44,47 @@ public static class CertificateNames
                 Add(address);
         }
 
+        foreach (var added in ListAdded(agent))
+            Add(added.Text);
         return [.. names];
 
         void Add(string? name)
         {
             if (name is null || Address.IsAny(name) || agent.Pool?.HasStandIns(name) is true)
                 return;
-            if (FormatName(name) is { } text && !names.Contains(text))
+            if (Format(name) is { } text && !names.Contains(text))
                 names.Add(text);
         }
+    }
 
-        static string? FormatName(string name)
-        {
-            if (Address.IsIP(name))
-                return "IP:" + FormatLikeOpenssl(Address.Canonical(name));
-            return Address.IsName(name) ? Dns(name) : null;
-        }
+    /// <summary>The items of the agent's <c>tls.names</c>.</summary>
+    public static IEnumerable<ScalarValue> ListAdded(Agent agent) => ListAdded(agent.Security.Tls);
+
+    internal static IEnumerable<ScalarValue> ListAdded(MapValue? tls) =>
+        (tls?["names"]).ListItems<ScalarValue>().Where(name => name.Kind != ScalarKind.Null);
+
+    /// <summary>A name in the format of <see cref="ForAgent"/>. Null if a certificate can't have it.</summary>
+    public static string? Format(string name)
+    {
+        if (Address.IsIP(name))
+            return "IP:" + FormatLikeOpenssl(Address.Canonical(name));
+        return Address.IsName(name is ['*', '.', .. var domain] ? domain : name) ? Dns(name) : null;
+    }
+
+    /// <summary>
+    /// The name by which callers can verify an external certificate of the agent's HTTPS API. Null if they must use
+    /// its address.
+    /// </summary>
+    public static string? FindExternalName(Agent agent)
+    {
+        var tls = agent.Tls;
+        if (!agent.HasExternalCertificates || tls.Find(TlsSettings.Https, "cert_file") is not { } file)
+            return null;
+        var isAlsoForRpc = $"{file.Value}" == $"{tls.Find(TlsSettings.Rpc, "cert_file")?.Value}";
+        if (agent.IsServer && tls.VerifyServerHostname is not null && isAlsoForRpc)
+            return GetRoleName(agent);
+        var names = ListAdded(agent).Select(name => name.Text);
+        return names.FirstOrDefault(name => Address.IsValid(name) && agent.Pool?.HasStandIns(name) is not true);
     }
 
     /// <summary>The name that all agents with this role in this datacenter have: <c>server.dc1.consul</c>.</summary>

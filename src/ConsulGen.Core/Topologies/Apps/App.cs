@@ -77,6 +77,15 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
             ? $"{DirectoryOn(agent)}/{CaFileName}"
             : null;
 
+    /// <summary>Whether a program that uses the API over HTTPS expects gRPC on <c>ports.grpc_tls</c>.</summary>
+    /// <remarks>client/fingerprint/consul.go of Nomad chooses the port by the API's scheme.</remarks>
+    public static bool NeedsGrpcTlsPort(Agent agent) =>
+        agent.Version.Has(Feature.GrpcTlsPort) && HttpApi.FromAgent(agent) is { HasTls: true, Socket: null };
+
+    /// <summary>The CA file for gRPC. Without one, <c>consul connect envoy</c> uses no TLS on Nomad's socket.</summary>
+    public string? FindGrpcCa(Agent agent) =>
+        CaCopyOn(agent) ?? (agent.Tls.Find(TlsSettings.Grpc, "ca_file") is { IsSet: true } ca ? $"{ca.Value}" : null);
+
     /// <summary>The rules of its preset, and then its own valid ones, as HCL. Empty if it has none.</summary>
     public string RenderPolicy(Agent agent) =>
         RenderPresetPolicy(agent) + string.Concat(ReadOwnRules(agent, new FindingBag()).Select(rule => rule.ToHcl()));
@@ -121,6 +130,8 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
     {
         var api = HttpApi.FromAgent(agent);
         var grpc = agent.Ports.Grpc.IsOpen ? Listening.LocalAddressOf(agent, "grpc") ?? agent.Address : null;
+        var grpcCa = NeedsGrpcTlsPort(agent) && agent.Ports.GrpcTls.IsOpen ? FindGrpcCa(agent) : null;
+        var grpcTls = grpcCa is null ? null : Listening.LocalAddressOf(agent, "grpc_tls") ?? agent.Address;
         (string Name, string? Text)[] facts =
         [
             ("name", Name),
@@ -134,6 +145,8 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
             ("api_address", api?.Address.Split("://")[^1]),
             ("ca_file", CaCopyOn(agent) ?? api?.Ca),
             ("grpc_address", grpc is null ? null : Address.WithPort(grpc, agent.Ports.Grpc)),
+            ("grpc_tls_address", grpcTls is null ? null : Address.WithPort(grpcTls, agent.Ports.GrpcTls)),
+            ("grpc_ca_file", grpcCa),
         ];
         var values = facts.Select(f =>
             (f.Name, (Value)(f.Text is null ? new ScalarValue(ScalarKind.Null, "null") : ScalarValue.From(f.Text)))

@@ -2,7 +2,7 @@
 options:
   user: { default: root }
 needs:
-  ports.grpc: { value: 8502, otherwise: Nomad can't place jobs that use the service mesh }
+  ports.grpc: { value: 8502, over_https: 8503, otherwise: Nomad can't place jobs that use the service mesh }
   addresses.grpc: { value: 127.0.0.1 }
 files:
   # Not in the environment, where the templates of all jobs could use the token.

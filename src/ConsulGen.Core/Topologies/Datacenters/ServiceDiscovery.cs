@@ -19,6 +19,21 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, stri
             Agent agent => Listening.AddressFromOutside(agent, Scheme) ?? agent.Address,
         };
 
+    /// <summary>The name to verify over HTTPS. Null for <see cref="Address"/>.</summary>
+    public string? ServerName
+    {
+        get
+        {
+            // The API of a pool can be behind a load balancer with a certificate of its own.
+            IEnumerable<Agent> answering = Host switch
+            {
+                LoadBalancer lb => lb.Listeners.Where(l => l.Name.Name == Scheme).SelectMany(l => l.Backends),
+                Agent agent => agent.Pool is null ? [agent] : [],
+            };
+            return answering.Select(CertificateNames.FindExternalName).Distinct().ToList() is [var only] ? only : null;
+        }
+    }
+
     /// <summary>Whether Prometheus can't reach the host, because it listens only on a loopback address.</summary>
     public bool IsUnreachable => Host is Agent agent && Listening.IsLocalOnly(agent, Scheme);
 

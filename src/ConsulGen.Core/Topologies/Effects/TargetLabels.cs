@@ -78,11 +78,11 @@ public static partial class TargetLabels
     internal static IEnumerable<(string From, string To)> ListCopies(ScrapeJob job) =>
         Copies.Where(copy => job.ConsulLabels.Items.Contains(copy.To));
 
-    /// <summary>The names of the labels that a job's generated rules copy from Consul for an instance.</summary>
+    /// <summary>The names of the labels that a job's generated rules set for an instance.</summary>
     public static IEnumerable<string> ListCopied(ServiceInstance instance, ScrapeJob job)
     {
         var meta = job.CopiesAllMeta ? ListKeys(CopiedMeta, instance.Definition.Map("meta")) : job.MetaLabels;
-        return ListCopies(job).Select(copy => copy.To).Concat(meta);
+        return ListCopies(job).Select(copy => copy.To).Concat(meta).Concat(job.Labels.Keys);
     }
 
     /// <summary>The names of the discovered labels of an instance, as far as the inventory shows them.</summary>
@@ -100,6 +100,8 @@ public static partial class TargetLabels
             return job.Name;
         if (label == Endpoint)
             return FindEndpoint(instance, job);
+        if (job.Labels.TryGetValue(label, out var constant))
+            return constant;
         var source = FindSource(label, job);
         if (HasPrefix(source, NodeMeta))
             return FindNodeMeta(source[NodeMeta.Length..], instance);

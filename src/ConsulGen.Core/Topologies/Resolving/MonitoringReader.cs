@@ -11,12 +11,15 @@ internal static class MonitoringReader
     /// <summary>The keys of a job that belong to its <c>consul_sd_configs</c>.</summary>
     private static readonly string[] DiscoveryKeys = ["allow_stale", "refresh_interval"];
 
+    private static readonly string[] SelectionKeys = ["services", "tags"];
+
     /// <summary>The keys of a job that Prometheus doesn't get as they are.</summary>
     private static readonly string[] OwnJobKeys =
     [
         .. DiscoveryKeys,
         "consul_labels",
         "datacenters",
+        "labels",
         "meta_labels",
         "metrics_path",
         "scheme",
@@ -45,7 +48,8 @@ internal static class MonitoringReader
         {
             Source = source,
             ScrapedAgents = scrapedAgents,
-            Alerts = prometheus.Flag("alerts") ?? false,
+            Alerts = prometheus.Flag("alerts") ?? prometheus["alerts"] is MapValue,
+            AlertTuning = new(source.Map("alerts")),
             AlertsSpan = prometheus["alerts"]?.Span ?? SourceSpan.None,
             Dashboard = prometheus.Flag("dashboard") ?? false,
             TokenFile = File(prometheus, "token_file", findings),
@@ -131,6 +135,9 @@ internal static class MonitoringReader
             Discovery = MapValue.Sorted(job.Entries.Where(setting => DiscoveryKeys.Contains(setting.Key))),
             Datacenters = [.. job["datacenters"].ListItems<ScalarValue>()],
             ConsulLabels = new NameSet(labels),
+            Labels = job.Map("labels")
+                .Entries.Where(label => label.Value is ScalarValue)
+                .ToImmutableSortedDictionary(l => l.Key, l => ((ScalarValue)l.Value).Spelling, StringComparer.Ordinal),
             MetricsPath = job.Text("metrics_path"),
             Scheme = job.Text("scheme"),
             Interval = job.Text("scrape_interval"),
@@ -142,7 +149,8 @@ internal static class MonitoringReader
     /// <summary>Whether the schema check reports a selection with a misspelled key, or with a wrong value.</summary>
     private static bool HasInvalidSelection(MapValue job) =>
         job.Entries.Any(entry =>
-            KeySynonyms.Suggest(entry.Key, ["services", "tags"]) is not null
+            entry.Key != "labels"
+            && (entry.Key is "static_configs" or "targets" || KeySynonyms.Suggest(entry.Key, SelectionKeys) is not null)
             && entry.Value is not ListValue { Items.IsEmpty: true }
         );
 

@@ -4,7 +4,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <remarks><c>DirectiveValueTests</c> gives the same values to systemd and nginx.</remarks>
+/// <remarks><c>DirectiveValueTests</c> gives the same values to systemd, supervisor and nginx.</remarks>
 internal sealed class InvalidDirective : LintRule
 {
     private static readonly string[] Sections = ["Unit", "Service", "Install"];
@@ -14,6 +14,8 @@ internal sealed class InvalidDirective : LintRule
         foreach (var unit in topology.Agents.Select(agent => agent.Systemd).Distinct())
             foreach (var section in unit.Entries.Where(entry => entry.Value is MapValue))
                 CheckSection(section, report);
+        foreach (var options in topology.Agents.Select(agent => agent.Supervisor).Distinct())
+            CheckSupervisor(options, report);
         foreach (var overrides in topology.LoadBalancers.Select(balancer => balancer.Nginx).Distinct())
             foreach (var (directive, _) in NginxOverrides.All(overrides))
                 CheckNginx(directive, report);
@@ -29,39 +31,50 @@ internal sealed class InvalidDirective : LintRule
             report(
                 section.KeySpan,
                 $"systemd ignores the section `{section.Key.Truncate()}`.",
-                Suggestion.Ask(section.Key, Sections) ?? "Use `Unit`, `Service` or `Install`.",
+                section.Key.Equals("environment", StringComparison.OrdinalIgnoreCase)
+                    ? "Move the variables to the key `environment`, beside `systemd`."
+                    : Suggestion.Ask(section.Key, Sections) ?? "Use `Unit`, `Service` or `Install`.",
                 condition: "section"
             );
             return;
         }
 
         foreach (var directive in ((MapValue)section.Value).Entries)
-            if (SystemdSyntax.Find(directive.Key) is { } syntax)
-                CheckSystemd(section.Key, directive, syntax, report);
+            CheckSystemd(section.Key, directive, report);
     }
 
-    private static void CheckSystemd(string section, Entry directive, SystemdSyntax syntax, Report report)
+    private static void CheckSystemd(string section, Entry directive, Report report)
     {
         if (directive.Value is ScalarValue { Kind: ScalarKind.Null })
             return;
-        if (section != syntax.Section)
+        if (DirectiveProblem.FindInSystemdSection(section, directive.Key) is { } misplaced)
         {
-            report(
-                directive.KeySpan,
-                $"systemd ignores `{directive.Key}` in the section `{section}`.",
-                $"Move it to `{syntax.Section}`.",
-                condition: "directive"
-            );
+            report(directive.KeySpan, misplaced.Message, misplaced.Help, condition: "directive");
             return;
         }
 
-        foreach (var value in ListValues(directive).Where(value => !syntax.Accepts(value.Spelling.Trim(' '))))
-            report(
-                value.Span,
-                $"systemd can't read this value of `{directive.Key}`, and ignores it or a part of it.",
-                $"Write {syntax.Expected}.",
-                condition: "systemd-value"
-            );
+        foreach (var value in ListValues(directive))
+            if (DirectiveProblem.FindInSystemdValue(section, directive.Key, value.Spelling.Trim(' ')) is { } problem)
+                report(value.Span, problem.Message, problem.Help, condition: "systemd-value");
+    }
+
+    private static void CheckSupervisor(MapValue options, Report report)
+    {
+        // The rule invalid-override reports a stray percent sign.
+        foreach (var (name, _, value) in options.Entries)
+            if (Read(name) is { } text && !HasLonePercentSign(text))
+                if (DirectiveProblem.FindInSupervisorValue(name, text) is { } problem)
+                    report(value.Span, problem.Message, problem.Help, condition: "supervisor-value");
+        foreach (var (name, problem) in DirectiveProblem.FindSupervisorConflicts(Read))
+            report(options[name]!.Span, problem.Message, problem.Help, condition: "supervisor-conflict");
+
+        static bool HasLonePercentSign(string text) =>
+            text.Replace("%%", "", StringComparison.Ordinal).Contains('%', StringComparison.Ordinal);
+
+        string? Read(string name) =>
+            options.Find(name) is { Value.HasPlaceholders: false } option && ListValues(option).Any()
+                ? string.Join(',', ListValues(option).Select(value => value.Spelling)).Trim(' ')
+                : null;
     }
 
     private static void CheckNginx(Entry directive, Report report)

@@ -42,6 +42,9 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
         {
             if (entry.Key == "conf_dir")
                 CheckConfDir(entry.Value, report);
+            // The schema check reports a mapping, with the same help.
+            else if (entry is { Key: "environment", Value: MapValue })
+                continue;
             else if (entry is { Key: "environment", Value.HoldsNull: false })
                 report(
                     entry.KeySpan,

@@ -1,19 +1,11 @@
-using ConsulGen.Core.Text;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <remarks>
-/// The names are from <c>systemd --dump-configuration-items</c> of systemd 252, with later ones that resemble them.
-/// </remarks>
 internal sealed class MisspelledDirective : LintRule
 {
     private static readonly string[] Sections = ["Install", "Service", "Unit"];
-
-    private static string[] Known =>
-        field ??= Resources
-            .Text("systemd-directives.txt", typeof(MisspelledDirective).Assembly)
-            .Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
 
     public override void Check(Topology topology, Report report)
     {
@@ -21,14 +13,20 @@ internal sealed class MisspelledDirective : LintRule
             from unit in topology.Agents.Select(agent => agent.Systemd).Distinct()
             from section in Sections
             from directive in unit.Map(section).Entries
-            where directive.Key.All(char.IsAsciiLetterOrDigit)
             select (directive.Key, directive.KeySpan);
         foreach (var (name, span) in directives.Distinct())
-            if (!Known.Contains(name) && Suggestion.For(name, Known) is { } close && IsTypo(name, close))
-                report(span, $"`{name}` is not a directive, so systemd ignores it.", $"Did you mean `{close}`?");
-    }
+            if (DirectiveProblem.FindInSystemdName(name) is { } problem)
+                report(span, problem.Message, problem.Help, condition: "systemd");
 
-    /// <summary>A wrong case counts as no edit, so that <c>LimitNoFile</c> is reported too.</summary>
-    private static bool IsTypo(string name, string directive) =>
-        Suggestion.IsTypo(name.ToUpperInvariant(), directive.ToUpperInvariant());
+        // The schema check reports malformed names. With null, a name removes a line of a team's template.
+        var options =
+            from program in topology.Agents.Select(agent => agent.Supervisor).Distinct()
+            from option in program.Without("conf_dir").Entries
+            where option.Key.Length > 0 && option.Key.All(c => char.IsAsciiLetterLower(c) || c == '_')
+            where option.Value is not ScalarValue { Kind: ScalarKind.Null }
+            select (option.Key, option.KeySpan);
+        foreach (var (name, span) in options.Distinct())
+            if (DirectiveProblem.FindInSupervisorName(name) is { } problem)
+                report(span, problem.Message, problem.Help, condition: "supervisor");
+    }
 }

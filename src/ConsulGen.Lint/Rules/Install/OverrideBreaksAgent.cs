@@ -18,9 +18,9 @@ internal sealed class OverrideBreaksAgent : LintRule
         (directive, value) switch
         {
             ("Type", "forking") when agent.Systemd.At("Service", "ExecStart") is null =>
-                "systemd stops the agent after a timeout, because it waits for Consul to fork.",
+                $"{DescribeWait(agent)}, because it waits for Consul to fork.",
             ("Type", "notify" or "notify-reload") when !LanJoins.HasJoinList(agent) =>
-                "systemd stops the agent after a timeout, because Consul reports that it is ready only after a join.",
+                $"{DescribeWait(agent)}, because Consul reports that it is ready only after a join.",
             ("ReadWritePaths", "null" or "") when ProtectsSystem(agent) =>
                 "The agent doesn't start, because the unit's sandbox makes its data directory read-only.",
             ("WatchdogSec", _) when value.AsSpan().ContainsAnyInRange('1', '9') =>
@@ -32,6 +32,16 @@ internal sealed class OverrideBreaksAgent : LintRule
                 "The agent doesn't start, because it needs `AF_NETLINK` to find its address.",
             _ => null,
         };
+
+    /// <summary>Whether systemd gives up on a start that doesn't finish.</summary>
+    public static bool HasStartTimeout(Agent agent)
+    {
+        var service = agent.Systemd.Map("Service");
+        return (service["TimeoutStartSec"] ?? service["TimeoutSec"])?.ToString() is not ("infinity" or "0" or "0s");
+    }
+
+    private static string DescribeWait(Agent agent) =>
+        HasStartTimeout(agent) ? "systemd stops the agent after a timeout" : "`systemctl start` never returns";
 
     private static bool ProtectsSystem(Agent agent) =>
         agent.Install.HasSandbox && (agent.Systemd.At("Service", "ProtectSystem")?.ToString() ?? "strict") == "strict";

@@ -54,7 +54,8 @@ internal sealed class OverrideImpairsAgent : LintRule
     private static void CheckUnit(Agent agent, Report report)
     {
         var service = agent.Systemd.Map("Service");
-        if (service.Text("Type") is "notify" or "notify-reload" && LanJoins.HasJoinList(agent))
+        var waitsForJoin = service.Text("Type") is "notify" or "notify-reload" && LanJoins.HasJoinList(agent);
+        if (waitsForJoin && OverrideBreaksAgent.HasStartTimeout(agent))
             report(
                 agent.SpanOf(service["Type"]),
                 "systemd stops the agent after a timeout if it can't join another agent, as after a power failure.",

@@ -58,6 +58,14 @@ internal sealed class ProxyDefinition : LintRule
                 "This sidecar is never healthy, because Consul checks it at another address than its `bind_address`.",
                 "Remove `bind_address`, and set the service's `address`. That moves both the listener and its check."
             );
+        var proxy = service["proxy"] ?? service.At("connect", "sidecar_service", "proxy");
+        var config = agent.Version.Has(Feature.ListsOfMappingsInProxies) ? null : (proxy as MapValue)?["config"];
+        if (FindMappings(config) is { } list)
+            ReportAt(
+                list,
+                $"{StartFailure}, because its version crashes on a list of several mappings in a proxy's `config`.",
+                $"Upgrade to Consul {Feature.ListsOfMappingsInProxies.Since} or later, or remove the list."
+            );
         switch (service.Text("kind"))
         {
             case "connect-proxy":
@@ -90,6 +98,14 @@ internal sealed class ProxyDefinition : LintRule
     }
 
     private delegate void ReportProblem(Value? value, string message, string help);
+
+    private static ListValue? FindMappings(Value? value)
+    {
+        if (value is ListValue { Items: [MapValue, _, ..] } several)
+            return several;
+        var inner = value is MapValue map ? map.Entries.Select(entry => entry.Value) : value.ListItems<Value>();
+        return inner.Select(FindMappings).FirstOrDefault(found => found is not null);
+    }
 
     private static void CheckConnect(Agent agent, MapValue connect, ReportProblem reportProblem)
     {

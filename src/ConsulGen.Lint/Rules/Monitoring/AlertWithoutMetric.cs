@@ -11,6 +11,8 @@ internal sealed class AlertWithoutMetric : LintRule
         if (topology.Monitoring is not { Alerts: true, ScrapesAgents: true } monitoring)
             return;
 
+        var tuning = monitoring.AlertTuning;
+        var usesRaftMetrics = !tuning.IsOff("ConsulSlowLeaderContact") || !tuning.IsOff("ConsulSlowCommit");
         // The default of Prometheus's --query.lookback-delta is 5 minutes.
         if (GoDuration.Seconds(monitoring.ScrapeInterval) is >= 300)
             report(
@@ -23,7 +25,7 @@ internal sealed class AlertWithoutMetric : LintRule
         foreach (var agent in topology.DistinctAgents.Where(monitoring.Scrapes))
         {
             var watch = agent.Config.Map("telemetry").Map("certificate");
-            if (watch.Flag("enabled") is false)
+            if (watch.Flag("enabled") is false && !tuning.IsOff("ConsulCertificateExpires"))
                 report(
                     agent.SpanOf(watch["enabled"]),
                     "`telemetry.certificate` is off, so no alert warns you before certificates expire.",
@@ -33,14 +35,14 @@ internal sealed class AlertWithoutMetric : LintRule
         }
         foreach (var server in topology.DistinctAgents.Where(a => a.IsServer))
         {
-            if (server.Install.IsPinned && server.Version.Has(Feature.RaftMetricsMissing))
+            if (usesRaftMetrics && server.Install.IsPinned && server.Version.Has(Feature.RaftMetricsMissing))
                 report(
                     PinnedVersion.SpanOf(server),
                     $"Consul {server.Version} has no Raft metrics, so the alerts ConsulSlowLeaderContact and "
                         + $"ConsulSlowCommit never fire.",
                     $"Use a Consul release before {Feature.RaftMetricsMissing.Since}, or test whether "
                         + $"{Feature.RaftMetricsMissing.Until} has the metrics again. If you don't need these alerts, "
-                        + $"add `alert-without-metric: \"your reason\"` to `lint.ignore`.",
+                        + $"set both to `false` in `prometheus.alerts.rules`.",
                     condition: "raft"
                 );
         }

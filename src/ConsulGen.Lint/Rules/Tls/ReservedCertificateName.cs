@@ -7,6 +7,7 @@ internal sealed class ReservedCertificateName : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
+        CheckAddedNames(topology, OncePerPosition(report));
         // Listing all certificates would take a third of the time of a large lint. So a quick search for a reserved
         // name comes first.
         if (!HasReservedName(topology))
@@ -15,14 +16,29 @@ internal sealed class ReservedCertificateName : LintRule
         {
             if (certificate.Agent is not { } agent)
                 continue;
-            if (certificate.Names.FirstOrDefault(n => CertificateNames.IsReserved(n, agent)) is { } name)
+            var added = CertificateNames.ListAdded(agent).Select(item => CertificateNames.Format(item.Text));
+            if (certificate.Names.Except(added).FirstOrDefault(n => CertificateNames.IsReserved(n!, agent)) is { } name)
                 report(
                     agent.SpanOf(agent.Config["node_name"]),
                     $"{agent.Name} could act as a server, because its certificate would have the name "
                         + $"`{name["DNS:".Length..].Truncate()}`.",
-                    "Use another name for the node, its address or its load balancer."
+                    "Use another name for the node, its address or its load balancer.",
+                    condition: "host"
                 );
         }
+    }
+
+    private static void CheckAddedNames(Topology topology, Report report)
+    {
+        foreach (var agent in topology.Agents.Where(agent => !agent.HasExternalCertificates))
+            foreach (var added in CertificateNames.ListAdded(agent))
+                if (CertificateNames.Format(added.Text) is { } name && CertificateNames.IsReserved(name, agent))
+                    report(
+                        added.Span,
+                        $"With `{added.Text.Truncate()}` in its certificate, {agent.Name} could act as a server.",
+                        "Remove it. Each server's certificate already has the name of its datacenter's servers.",
+                        condition: "added"
+                    );
     }
 
     private static bool HasReservedName(Topology topology)

@@ -26,7 +26,7 @@ internal sealed class MonitoringRemoved : RiskRule
 
     public override bool Judges(Difference difference, TopologyChange change)
     {
-        if (difference.Key == ScrapeAgents)
+        if (difference.Key == ScrapeAgents || FindDisabledAlert(difference) is not null)
             return true;
         if (difference.Key == "prometheus.alertmanagers" && KeepsAlertmanagers(change))
             return true;
@@ -37,6 +37,11 @@ internal sealed class MonitoringRemoved : RiskRule
             return true;
         return difference.KeyPath.Names switch
         {
+            // An alert that is on again takes nothing away.
+            [_, "alerts", "rules", _] => difference.Old is ScalarValue && difference.New is null or ScalarValue,
+            [_, "jobs", "labels"] => !Difference
+                .CompareFields(difference.Old as MapValue, difference.New as MapValue)
+                .Any(label => label.Old is not null),
             [_, "jobs", "relabel_configs"] => OnlyAddsLabels(difference),
             // Another label can rename one of the target's own, or keep equal targets apart.
             [_, "jobs", "consul_labels"] => !AddsLabels(difference, change),
@@ -54,6 +59,9 @@ internal sealed class MonitoringRemoved : RiskRule
         var ended = change.Differences.Where(d => Consequences.ContainsKey(d.Key) && IsOn(d.Old) && !IsOn(d.New));
         foreach (var difference in ended.DistinctBy(d => d.Key))
             report(Severity.Warning, difference.Span, Consequences[difference.Key], Help, datacenters);
+        foreach (var difference in change.Differences)
+            if (FindDisabledAlert(difference) is { } alert)
+                report(Severity.Warning, difference.Span, $"{alert.Truncate()} no longer fires.", Help, datacenters);
         CheckAgents(change, report);
         CheckLabels(change, report);
 
@@ -93,6 +101,12 @@ internal sealed class MonitoringRemoved : RiskRule
             return true;
         return agent.Old is { Metrics.AreForPrometheus: true } && !next.Metrics.AreForPrometheus;
     }
+
+    private static string? FindDisabledAlert(Difference difference) =>
+        difference.KeyPath.Names is ["prometheus", "alerts", "rules", var alert]
+        && difference.New?.ToString() == "false"
+            ? alert
+            : null;
 
     private static void CheckAgents(TopologyChange change, Report report)
     {

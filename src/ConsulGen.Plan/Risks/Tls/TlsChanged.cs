@@ -1,3 +1,4 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -59,10 +60,17 @@ internal sealed class TlsChanged : RiskRule
     /// Below <c>agent.tls</c>, it judges only the files, the minimum version and the <c>verify_</c> keys. The rest are
     /// ciphers and curves, and the inventory doesn't show which of those the clients support.
     /// </summary>
-    public override bool Judges(Difference difference, TopologyChange change) =>
-        difference.KeyPath.Names is not [_, "tls", .., var name]
-        || name is "ca_file" or "ca_path" or "cert_file" or "key_file" or "tls_min_version"
-        || name.StartsWith("verify_", StringComparison.Ordinal);
+    public override bool Judges(Difference difference, TopologyChange change)
+    {
+        // The inventory doesn't show who still calls the agent by a name that `tls.names` loses.
+        if (difference is { Key: "certificate", OldHost: Agent old })
+            return !CertificateNames.ListAdded(old).Any(added => difference.RemovedTexts.Contains(Format(added)));
+        return difference.KeyPath.Names is not [_, "tls", .., var name]
+            || name is "ca_file" or "ca_path" or "cert_file" or "key_file" or "tls_min_version"
+            || name.StartsWith("verify_", StringComparison.Ordinal);
+
+        static string? Format(ScalarValue added) => CertificateNames.Format(added.Text)?.Split(':', 2)[1];
+    }
 
     public override void Check(TopologyChange change, Report report)
     {

@@ -180,6 +180,10 @@ public sealed partial class Feature
     /// <remarks>agent/structs/structs.go (12881); run with 1.12.9, which takes it, and 1.18.2.</remarks>
     public static readonly Feature NativeServicesNeedPort = new("1.13.0");
 
+    /// <summary>A proxy's <c>config</c> can have a list of several mappings. Older agents panic on it.</summary>
+    /// <remarks>agent/config/config.go calls <c>PatchSliceOfMaps</c> up to 1.7.14. Tried with 1.7.3.</remarks>
+    public static readonly Feature ListsOfMappingsInProxies = new("1.8.0");
+
     /// <summary>Only the primary datacenter needs the path of a root in Vault.</summary>
     /// <remarks>
     /// CHANGELOG 1.17.0 (17831), but 1.16.3 has it too; these are the first patches after that commit.

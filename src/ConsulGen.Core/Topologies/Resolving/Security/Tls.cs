@@ -75,6 +75,8 @@ public static class Tls
         AddVerification(keys, block, agent, issuesCerts);
         if (block.Flag("https") is true)
             AddHttps(keys, block, agent, requestsCert);
+        if (requestsCert && CertificateNames.ListAdded(block).Any() && agent.Version.Has(Feature.AutoEncryptNames))
+            RequestNames(keys, block, agent, CertificateNames.ListAdded(block));
         AddGrpc(keys, agent, requestsCert);
         return keys.Generated;
     }
@@ -111,28 +113,37 @@ public static class Tls
         {
             keys.Add("ports.https", keys.DerivedFrom(https, ScalarValue.From(GetDefaultPort("https"))));
             if (requestsCert)
-            {
-                keys.Add("auto_encrypt.dns_san", Names(false));
-                keys.Add("auto_encrypt.ip_san", Names(true));
-            }
+                RequestNames(keys, block, agent, []);
         }
 
         var local = agent.Host.ClientAddress.Length > 0 ? SelectLoopbackAddresses(agent.Host.ClientAddress) : "";
         if (local != agent.Host.ClientAddress)
             keys.Add("addresses.http", keys.DerivedFrom(https, ScalarValue.From(local)));
+    }
 
-        // The IP addresses or DNS names that the certificate must also have. A server only knows the node's name.
+    /// <summary>Asks for the names that callers use. A server only knows the node's name.</summary>
+    private static void RequestNames(
+        SecurityKeys keys,
+        MapValue block,
+        AgentSecurity agent,
+        IEnumerable<ScalarValue> added
+    )
+    {
+        var https = block["https"];
+        keys.Add("auto_encrypt.dns_san", Names(false));
+        keys.Add("auto_encrypt.ip_san", Names(true));
+
         ListValue? Names(bool areIPs)
         {
-            var names = agent.BalancerAddresses.Where(f => Address.IsIP(f) == areIPs).ToList();
+            var known = agent.BalancerAddresses.Where(f => Address.IsIP(f) == areIPs).ToList();
             if (agent.Host.HasIP == areIPs)
-                names.Insert(0, "${address}");
-            if (names.Count == 0)
-                return null;
-            return new ListValue([.. names.Select(n => keys.DerivedFrom(https, ScalarValue.From(n)))])
-            {
-                Origin = https?.Origin ?? block.Origin,
-            };
+                known.Insert(0, "${address}");
+            ImmutableArray<Value> names =
+            [
+                .. known.Select(name => keys.DerivedFrom(https, ScalarValue.From(name))),
+                .. added.Where(name => Pool.BecomesIP(name.Text) == areIPs && !known.Contains(name.Text)),
+            ];
+            return names.IsEmpty ? null : new ListValue(names) { Origin = https?.Origin ?? block.Origin };
         }
     }
 
