@@ -75,7 +75,11 @@ public static class Planner
             NewWarnings = newWarnings,
             NewInfos = [.. findings.FindNew(infos)],
             Accepted = accepted,
-            Changes = ChangeList.Create(change, objects, text, settings.Hosts, notChecked),
+            Changes =
+            [
+                .. ChangeList.Create(change, objects, text, settings.Hosts, notChecked),
+                .. ChangeList.ForReformatted(bundle?.Meanings.Reformatted ?? [], text),
+            ],
             Unchecked = notChecked,
         };
         if (old is not (null or DeployedInventory) && canBuild && !plan.HasChanges)

@@ -49,7 +49,7 @@ internal sealed class RiskPage(string path) : ExamplePage(path)
                 ) + risk.Message
             );
             text.Line("  hosts: " + string.Join(", ", risk.Hosts));
-            text.Line("  help: " + risk.Help);
+            text.Line("  help: " + risk.Help.ReplaceLineEndings("\n    "));
         }
 
         return text.ToString();

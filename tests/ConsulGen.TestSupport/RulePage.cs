@@ -50,7 +50,7 @@ internal sealed partial class RulePage(string path) : ExamplePage(path)
                 ) + finding.Message
             );
             if (finding.Help is not null)
-                text.Line("  help: " + finding.Help);
+                text.Line("  help: " + finding.Help.ReplaceLineEndings("\n    "));
         }
 
         return text.ToString();

@@ -51,7 +51,8 @@ internal static class ExplainCommand
             ?? RuleCatalog.Page(options.Rule)
             ?? RiskCatalog.Page(options.Rule)
             ?? GateRule.Find(options.Rule)?.Page
-            ?? CheckCatalog.Page(options.Rule);
+            ?? CheckCatalog.Page(options.Rule)
+            ?? InheritancePage.Find(options.Rule);
         if (page is not null)
         {
             context.Out.Write(page);

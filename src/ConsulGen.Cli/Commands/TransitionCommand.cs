@@ -95,9 +95,11 @@ internal static class TransitionCommand
             var verdict = plan?.Verdict ?? Verdict.Blocked;
             context.Out.WriteLine($"{path}  {PlanText.Describe(verdict)}");
             foreach (var error in phase.Findings.Where(f => f.Severity == Severity.Error))
-                context.Out.WriteLine($"  {error.Rule}: {error.Message} {error.Help}");
+                context.Out.WriteLine(HelpSteps.OnOneLine($"  {error.Rule}: {error.Message} {error.Help}"));
             foreach (var risk in plan?.Risks.Where(r => r.Severity >= Severity.Warning) ?? [])
-                context.Out.WriteLine($"  {risk.Rule}: {phase.WithoutSecrets($"{risk.Message} {risk.Help}")}");
+                context.Out.WriteLine(
+                    $"  {risk.Rule}: {phase.WithoutSecrets($"{risk.Message} {HelpSteps.OnOneLine(risk.Help)}")}"
+                );
             foreach (var warning in plan?.NewWarnings ?? [])
                 context.Out.WriteLine($"  {warning.Rule}: {warning.Message}");
             if (verdict == Verdict.Blocked)

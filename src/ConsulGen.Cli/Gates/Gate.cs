@@ -29,10 +29,10 @@ internal sealed class Gate
     public GateResult Run(List<string> patterns)
     {
         if (patterns.Count > 0)
-            return new GateResult([.. CheckAll(patterns)]);
+            return new GateResult(CheckAll(patterns), _settings.ComparesBundles);
         var bundled = new BundledInventories(_settings.Output, _git);
         var results = CheckAll(DefaultInventories.ListPatterns(_settings, _git, bundled, _context));
-        return new GateResult([.. results, .. bundled.ListSkipped(results)]);
+        return new GateResult([.. results, .. bundled.ListSkipped(results)], _settings.ComparesBundles);
     }
 
     public int ChooseExitCode(GateResult result)

@@ -5,8 +5,11 @@ namespace ConsulGen.Cli;
 
 /// <summary>The result of <c>check</c>, from which all its formats are written.</summary>
 /// <param name="inventories">At least one.</param>
-internal sealed class GateResult(IEnumerable<InventoryResult> inventories)
+internal sealed class GateResult(IEnumerable<InventoryResult> inventories, bool comparesBundles)
 {
+    /// <summary>Follows the heading if there is no <see cref="Verdict"/>.</summary>
+    public const string HowToPlan = "To see what a change does, add `--base main`.";
+
     /// <summary>The worst verdict comes first.</summary>
     public ImmutableArray<InventoryResult> Inventories { get; } = [.. inventories.OrderByDescending(i => i.Verdict)];
 
@@ -19,7 +22,9 @@ internal sealed class GateResult(IEnumerable<InventoryResult> inventories)
         get
         {
             var worst = Inventories[0];
-            if (Inventories.Length == 1 || Verdict is null or NoChange)
+            if (Verdict is null)
+                return DescribeSuccess();
+            if (Inventories.Length == 1 || Verdict is NoChange)
                 return worst.Heading;
             if (IsRoutine)
             {
@@ -47,6 +52,13 @@ internal sealed class GateResult(IEnumerable<InventoryResult> inventories)
         IsRoutine && Verdict > NoChange
             ? inventory is { Verdict: Safe, Plan: { } plan } && !PlanText.NeedsOwnTools(plan)
             : inventory.Heading == Inventories[0].Heading;
+
+    private string DescribeSuccess()
+    {
+        var bundles = Inventories.Length == 1 ? ", bundle up to date" : ", bundles up to date";
+        var count = Inventories.Length == 1 ? $"`{Inventories[0].Path}`" : $"{Inventories.Length} inventories";
+        return $"OK: {count}, no problems{(comparesBundles ? bundles : "")}.";
+    }
 
     private static string NamePaths(IEnumerable<InventoryResult> inventories) =>
         Sentences.List(inventories.Select(inventory => $"`{inventory.Path}`"));

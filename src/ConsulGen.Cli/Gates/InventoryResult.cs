@@ -22,7 +22,7 @@ internal sealed record InventoryResult(string Path, Compilation? Inventory)
     public ChangePlan? ShownPlan =>
         Plan is null || Problem is null ? Plan : Plan with { Stages = [], Deployment = null, Approval = null };
 
-    /// <summary>Null stands for "No plan": nothing is wrong, but no change was judged.</summary>
+    /// <summary>Null if nothing is wrong, but no change was judged, because there is no base.</summary>
     public Verdict? Verdict => Decide()?.Verdict;
 
     /// <summary>Whether a reviewer must read more than the heading.</summary>
@@ -30,7 +30,7 @@ internal sealed record InventoryResult(string Path, Compilation? Inventory)
         Verdict > NoChange || !CountedFindings.IsEmpty || (Plan is not null && PlanText.Findings(Plan).Any());
 
     /// <summary>The words with which the heading starts, such as "Not checked".</summary>
-    public string Label => Decide()?.Label ?? "No plan";
+    public string Label => Decide()?.Label ?? "OK";
 
     /// <summary>The verdict and its worst cause.</summary>
     public string Heading
@@ -38,7 +38,7 @@ internal sealed record InventoryResult(string Path, Compilation? Inventory)
         get
         {
             if (Decide() is not { } decision)
-                return $"{Label}: There is no `--base` to compare with. The other checks have passed.";
+                return $"{Label}, but no plan was made.";
             if (decision == Plan?.Decision)
                 return PlanText.Sentence(Plan);
             // A run that passes must not look as if it had judged the change.

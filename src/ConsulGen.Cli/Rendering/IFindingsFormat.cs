@@ -15,5 +15,5 @@ internal static class FindingText
     /// <summary>The message and its help, for formats that have only one field for both.</summary>
     public static string WithHelp(Finding finding, string separator) =>
         SafeText.Sanitize(finding.Message)
-        + (finding.Help is null ? "" : $"{separator}help: {SafeText.Sanitize(finding.Help)}");
+        + (finding.Help is null ? "" : $"{separator}help: {SafeText.Sanitize(HelpSteps.OnOneLine(finding.Help))}");
 }

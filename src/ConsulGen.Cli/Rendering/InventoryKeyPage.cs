@@ -87,17 +87,24 @@ internal static class InventoryKeyPage
 
     private static void WriteKeys(SchemaNode place, TextWriter output)
     {
-        var keys = place.Keys.Select(k => k.Name).Distinct().ToList();
-        if (keys.Count > 0)
-            output.WriteLine($"- keys: {string.Join(", ", keys)}");
+        Write("keys", place);
+        Write("keys of each item", place.Named ?? (place.ItemOrSelf == place ? null : place.ItemOrSelf));
+
+        void Write(string label, SchemaNode? node)
+        {
+            if (node?.Keys.Select(key => key.Name).Distinct().ToList() is [_, ..] keys)
+                output.WriteLine($"- {label}: {string.Join(", ", keys)}");
+        }
     }
 
     /// <summary>The example of the key or of a parent, or else of any key. Null if none of them uses the key.</summary>
     private static string? Example(string[] path)
     {
         var own = path.Reverse().Intersect(Names).ToList();
-        var key = new Regex($@"(^|[\s{{]){Regex.Escape(path[^1])}:", RegexOptions.CultureInvariant);
-        return (own.Count > 0 ? own : Names).Select(Read).FirstOrDefault(key.IsMatch);
+        return (own.Count > 0 ? own : Names).Select(Read).FirstOrDefault(text => Has(text, ^1) && Has(text, 0));
+
+        bool Has(string example, Index key) =>
+            Regex.IsMatch(example, $@"(^|[\s{{]){Regex.Escape(path[key])}:", RegexOptions.CultureInvariant);
     }
 
     private static string Read(string name) => Resources.Text($"{Prefix}{name}.yml", typeof(InventoryKeyPage).Assembly);

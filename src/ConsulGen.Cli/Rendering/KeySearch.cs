@@ -8,6 +8,9 @@ internal static class KeySearch
 {
     private const int MaxResults = 20;
 
+    /// <summary>A longer name doesn't widen its column.</summary>
+    private const int MaxColumn = 45;
+
     /// <summary>These keys only lead to other levels, whose keys are listed without that path.</summary>
     private static readonly string[] LevelKeys =
     [
@@ -47,8 +50,10 @@ internal static class KeySearch
 
     public static void Write(List<(string Name, string Description)> found, TextWriter output)
     {
-        foreach (var (name, description) in found.Take(MaxResults))
-            output.WriteLine($"{name}\n    {description}");
+        var shown = found.Take(MaxResults).ToList();
+        var width = shown.Select(key => key.Name.Length).Where(length => length <= MaxColumn).DefaultIfEmpty().Max();
+        foreach (var (name, description) in shown)
+            output.WriteLine($"{name.PadRight(width)}  {description}");
         if (found.Count > MaxResults)
             output.WriteLine($"And {Quantity.Format(found.Count - MaxResults, "more key")}. Try a longer word.");
     }

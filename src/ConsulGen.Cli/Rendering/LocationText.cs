@@ -26,8 +26,13 @@ internal sealed class LocationText(bool color)
             WriteSource(span, line, output);
     }
 
-    public void WriteNote(string name, string text, TextWriter output) =>
-        output.WriteLine($"  {Paint(name + ":", "36")} {SafeText.Sanitize(text)}");
+    public void WriteNote(string name, string text, TextWriter output)
+    {
+        var (lead, steps) = HelpSteps.Split(text);
+        output.WriteLine($"  {Paint(name + ":", "36")} {SafeText.Sanitize(lead)}");
+        foreach (var step in steps)
+            output.WriteLine($"    - {SafeText.Sanitize(step)}");
+    }
 
     public string Paint(string text, string tone) => color && text.Length > 0 ? $"\u001b[{tone}m{text}\u001b[0m" : text;
 

@@ -1,5 +1,4 @@
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;

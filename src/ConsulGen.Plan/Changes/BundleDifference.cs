@@ -97,6 +97,9 @@ internal sealed class BundleDifference
     /// <summary>In ordinal order of their paths in the bundle.</summary>
     public List<UnexplainedFile> Files { get; } = [];
 
+    /// <summary>What the <see cref="Files"/> change for their programs.</summary>
+    public FileMeanings Meanings => field ??= new(Files);
+
     /// <summary>
     /// Compares the files of two inventories that belong to no host. That takes long for a large cluster, so it is only
     /// the last step before a plan says that nothing changes. Neither inventory may have errors.

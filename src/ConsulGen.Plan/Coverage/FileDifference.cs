@@ -67,11 +67,23 @@ internal static class FileDifference
             var hasOwnTemplate = oldFiles.Count > 0 && keys.Exists(key => key.KeyPath.Root == "templates");
             if (!hasOwnTemplate && (next ?? old)!.Kind != FileKind.Custom)
                 changed.RemoveAll(line => !keys.Exists(key => Mentions(line, key)));
+            if (!hasOwnTemplate && next?.Directives is not null)
+                changed = WithoutMoved(changed);
             if (changed.Count > 0)
                 lines.AddRange([$"@ {host.Name}:{path}", .. changed]);
         }
 
         return lines;
+    }
+
+    /// <summary>Leaves out the lines that have only made room for others. A new order alone keeps its lines.</summary>
+    private static List<string> WithoutMoved(List<string> lines)
+    {
+        var removed = lines.Where(line => line[0] == '-').Select(line => line[1..]);
+        var added = lines.Where(line => line[0] == '+').Select(line => line[1..]);
+        var (before, after) = (removed.Where(added.Contains).ToList(), added.Where(removed.Contains));
+        var others = lines.FindAll(line => !before.Contains(line[1..]));
+        return others.Count > 0 && before.SequenceEqual(after) ? others : lines;
     }
 
     /// <summary>For each template, a line <c>@ NAME</c>, and then the lines that differ in its text.</summary>

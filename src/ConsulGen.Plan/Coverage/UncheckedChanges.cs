@@ -90,11 +90,11 @@ internal sealed class UncheckedChanges(
         foreach (var hosts in groups)
         {
             var keys = hosts.First();
-            var paths = HostNames.Short(keys.Select(key => key.Name).Distinct());
             var names = PlanText.Describe(hosts.Select(host => host.First().Host!), change);
             var shown = hosts.Select(host => host.Where(NeedsLines).ToList()).Where(own => own.Count > 0).ToList();
             var lines = old?.HasErrors is true ? [] : FileDifference.Describe(shown, change, text);
             var byName = shown.SelectMany(own => own).GroupBy(key => key.Name);
+            var paths = NameKeys(keys, lines);
             yield return new UncheckedChange(text.Format($"{paths} on {names}"), keys.Key.Reason, keys.First().Span)
             {
                 Lines = lines,
@@ -109,6 +109,24 @@ internal sealed class UncheckedChanges(
 
         static string NameLoss(IEnumerable<Difference> keys) =>
             keys.First().NewHost is null ? "its agent is removed" : "it is removed";
+    }
+
+    /// <summary>Several keys are only counted if the lines below name them all.</summary>
+    private static string NameKeys(IEnumerable<Difference> differences, ImmutableArray<string> lines)
+    {
+        var keys = differences.DistinctBy(key => key.Name).ToList();
+        var noun = keys[0].KeyPath.Root switch
+        {
+            "environment" => "environment variable",
+            "supervisor" => "supervisor option",
+            "nginx" or "systemd" => $"{keys[0].KeyPath.Root} directive",
+            _ => null,
+        };
+        return noun is not null && keys.Count > 1 && keys.TrueForAll(IsInLines)
+            ? Quantity.Format(keys.Count, noun)
+            : HostNames.Short(keys.Select(key => key.Name));
+
+        bool IsInLines(Difference key) => key.KeyPath.Root == keys[0].KeyPath.Root && FileDifference.Shows(lines, key);
     }
 
     /// <summary>

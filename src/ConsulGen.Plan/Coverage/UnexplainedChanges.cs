@@ -1,4 +1,5 @@
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -9,6 +10,15 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
 {
     /// <summary>How many different changes of files are shown with their lines.</summary>
     private const int MaxFiles = 6;
+
+    /// <summary>How many settings are shown with their values. Only a planted bundle differs in more.</summary>
+    private const int MaxSettings = 50;
+
+    /// <summary>How many different changes of one setting are shown.</summary>
+    private const int MaxVariants = 3;
+
+    /// <summary>In characters. A longer list is compared by its items, so that truncation hides nothing.</summary>
+    private const int MaxValue = 120;
 
     private const string DiffersFromCommit =
         "No change of the inventory explains this difference from the committed bundle.";
@@ -26,7 +36,9 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
             yield return ForVersion(version, "To see the lines that it changes, add --diff.");
         if (bundle is not null && bundle.OldVersion != Manifest.OwnVersion)
             yield return ForVersion(bundle.OldVersion, "Read its changelog.");
-        foreach (var files in ForFiles(bundle?.Files ?? [], DiffersFromCommit))
+        foreach (var setting in ForSettings(bundle?.Meanings.Settings ?? []))
+            yield return setting;
+        foreach (var files in ForFiles(bundle?.Meanings.Others ?? [], DiffersFromCommit))
             yield return files;
         foreach (var files in ForFiles([.. FileCauses.FindUnexplained(change, objects)]))
             yield return files;
@@ -40,6 +52,52 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
             $"Another version can deploy the same inventory in another way. {advice}",
             SourceSpan.None
         );
+
+    /// <summary>Names each setting once, with all its hosts.</summary>
+    private IEnumerable<UncheckedChange> ForSettings(List<ChangedSetting> settings)
+    {
+        var keys = settings.GroupBy(setting => setting.Key).ToList();
+        foreach (var key in keys.Take(MaxSettings))
+        {
+            var variants = key.GroupBy(setting => string.Join('\n', ListLines(setting))).ToList();
+            List<string> lines = [.. variants.Take(MaxVariants).SelectMany(Describe)];
+            if (variants.Count > MaxVariants)
+                lines.Add($"@ and other values on {NameHosts(variants.Skip(MaxVariants).SelectMany(equal => equal))}");
+            var subject = text.Format($"{key.Key.Truncate(200)} on {NameHosts(key)}");
+            yield return new UncheckedChange(subject, DiffersFromCommit, SourceSpan.None) { Lines = [.. lines] };
+        }
+
+        if (keys.Count > MaxSettings)
+        {
+            var names = HostNames.Short(keys.Skip(MaxSettings).Select(key => key.Key.Truncate(200)));
+            var subject = text.Format($"{Quantity.Format(keys.Count - MaxSettings, "more setting")}: {names}");
+            yield return new(subject, $"{DiffersFromCommit} Review them with `git diff`.", SourceSpan.None);
+        }
+
+        IEnumerable<string> Describe(IEnumerable<ChangedSetting> equal) =>
+            [
+                text.Format($"@ {NameHosts(equal)}:{equal.First().File.Path.Truncate(200)}"),
+                .. FileDifference.Shorten(ListLines(equal.First()), text),
+            ];
+
+        string NameHosts(IEnumerable<ChangedSetting> all) =>
+            PlanText.Describe(all.Select(setting => setting.File.Host!).DistinctBy(host => host.BundlePath), change);
+    }
+
+    private List<string> ListLines(ChangedSetting setting)
+    {
+        var splits = new[] { setting.Old, setting.New }.Any(v => v is ListValue && text.Format(v).Length > MaxValue);
+        return FileDifference.Compare(Write(setting.Old), Write(setting.New));
+
+        string Write(Value? value) =>
+            value switch
+            {
+                null => "",
+                ListValue list when splits =>
+                    string.Join('\n', list.Items.Select(item => $"{setting.Key}[] = {text.Format(item)}")),
+                _ => $"{setting.Key} = {text.Format(value)}",
+            };
+    }
 
     /// <summary>Describes the changed files. Each path is shown once before any is shown again.</summary>
     public IEnumerable<UncheckedChange> ForFiles(List<UnexplainedFile> files, string reason = HasUnknownCause)

@@ -79,6 +79,16 @@ internal sealed class ChangeList(TopologyChange change, ValueText text, HashSet<
             yield return new(DifferenceKind.Changed, "playbook", ["playbook"], "the vendored playbook", "no restart");
     }
 
+    /// <summary>One line for all files that only look different from the committed ones.</summary>
+    public static IEnumerable<Change> ForReformatted(List<UnexplainedFile> files, ValueText text)
+    {
+        if (files.Count == 0)
+            yield break;
+        ImmutableArray<string> paths = [.. files.Select(file => text.Format(file.Path)).Distinct()];
+        var title = Quantity.Format(files.Count, "file");
+        yield return new(DifferenceKind.Changed, "file", paths, title, "only the layout or comments change");
+    }
+
     /// <summary>
     /// Lists the changed secrets. It skips new and deleted tokens, which are listed as objects, and new and deleted
     /// private keys, which go with their certificates.
@@ -168,7 +178,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text, HashSet<
     private IEnumerable<(string, string)> DescribeKey(List<HostChange> hosts, string path, int index)
     {
         if (hosts.TrueForAll(host => shown.Contains((host.Host.BundlePath, path))))
-            return [(path, "see \"Not checked\"")];
+            return [];
         var variants = hosts
             .GroupBy(h => Describe(h.Keys[index]), h => h.Host)
             .OrderByDescending(v => v.Count())

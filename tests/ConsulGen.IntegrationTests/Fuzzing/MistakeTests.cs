@@ -37,7 +37,7 @@ public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
                     var next = InventoryCompiler.Compile(input with { Sources = [wrong] });
                     var result = gate.Check(new InventoryChange(path, old, next));
                     var format = Formats[Sample.Hash(wrong.Text) % Formats.Length];
-                    GateFormats.Write(format, new GateResult([result]), color: false, TextWriter.Null);
+                    GateFormats.Write(format, new([result], comparesBundles: true), color: false, TextWriter.Null);
                     outcomes.Add(DescribeOutcome(next));
                 }
                 catch (Exception e)

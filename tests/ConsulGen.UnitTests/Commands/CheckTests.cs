@@ -35,13 +35,24 @@ public sealed class CheckTests : IDisposable
     public void a_bundle_is_required_unless_the_command_says_otherwise()
     {
         Assert.Matches("(?s)^Blocked.*--no-bundle.*consulgen build " + Shop, Consulgen(1, "check"));
-        Assert.StartsWith("No plan", Consulgen(0, "check --no-bundle"));
+        Assert.StartsWith($"OK: `{Shop}`, no problems.\n", Consulgen(0, "check --no-bundle"));
         Assert.False(Directory.Exists(_repository["output"]));
 
         Consulgen(0, "build " + Shop);
-        Assert.StartsWith("No plan", Consulgen(0, "check --fail-on warning"));
+        Assert.StartsWith($"OK: `{Shop}`, no problems, bundle up to date.\n", Consulgen(0, "check --fail-on warning"));
         Edit("5432", "5433");
         Assert.Matches("(?s)^Blocked.*changed +output/shop/.*service-db.hcl", Consulgen(1, "check"));
+    }
+
+    [Fact]
+    public void a_passing_check_says_so_first_and_nothing_twice()
+    {
+        _repository.Write("inventory.yml", Inventory.Replace("10.0.", "10.1."));
+        Consulgen(0, $"build inventory.yml {Shop}");
+        Assert.Equal(
+            "OK: 2 inventories, no problems, bundles up to date.\nTo see what a change does, add `--base main`.\n",
+            Consulgen(0, "check")
+        );
     }
 
     [Fact]
@@ -50,7 +61,7 @@ public sealed class CheckTests : IDisposable
         _repository.Write("inventory.yml", Inventory.Replace("10.0.", "10.1."));
         Edit("1:3", "1:4");
         Assert.Matches(
-            $"^Blocked: .+ \\(in `{Shop}`\\).\n  {Shop}: Blocked.*\n  inventory.yml: No plan",
+            $"^Blocked: .+ \\(in `{Shop}`\\).\n  {Shop}: Blocked.*\n  inventory.yml: OK",
             Consulgen(1, "check --no-bundle")
         );
 
@@ -71,7 +82,7 @@ public sealed class CheckTests : IDisposable
     public void the_commands_that_init_suggests_pass()
     {
         var suggested = Regex.Matches(Consulgen(0, "init"), "(?<=  consulgen ).*").Select(match => match.Value);
-        Assert.StartsWith("No plan", suggested.Select(command => Consulgen(0, command)).ToList()[^1]);
+        Assert.StartsWith("OK: ", suggested.Select(command => Consulgen(0, command)).ToList()[^1]);
     }
 
     [Fact]
@@ -140,7 +151,7 @@ public sealed class CheckTests : IDisposable
             let changes = Enumerable.Repeat(plan.Changes[0] with { Summary = $"{i}" }, 3000)
             select new InventoryResult($"{i}.yml", next) { Plan = plan with { Changes = [.. changes] } };
 
-        var comment = GateComment.Create(new GateResult(results));
+        var comment = GateComment.Create(new GateResult(results, comparesBundles: true));
 
         Assert.InRange(Encoding.UTF8.GetByteCount(comment), 60_000, 65_000);
         Assert.Equal(count, Regex.Count(comment, @"(?m)^(Inventory:|- \S+) `\d+\.yml`"));

@@ -137,6 +137,39 @@ public class ExplainTests
     }
 
     [Theory]
+    [InlineData("+")]
+    [InlineData("tags+")]
+    [InlineData("null")]
+    public void explains_inheritance_with_an_example(string word)
+    {
+        var inventory = Inputs.Compile(Tool.Run("explain", word).Out.Split("```yaml\n")[1].Split("```")[0]);
+
+        var files = Inputs.Built(inventory).Files.Where(file => Path.GetFileName(file.Path) == "service-web.hcl");
+        Assert.Contains("[\"http\", \"canary\"]", Assert.Single(files).Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("prometheus.jobs", "meta_labels")]
+    [InlineData("lint.custom", "message")]
+    [InlineData("services", "port")]
+    [InlineData("risks", "reason")]
+    public void lists_the_keys_of_an_item(string key, string inner) =>
+        Assert.Matches($"\n- keys of each item: .*{inner}", Tool.Run("explain", key).Out);
+
+    [Fact]
+    public void aligns_the_descriptions_of_several_keys()
+    {
+        var columns = Tool.Run("explain", "tags").Lines.Select(line => Regex.Match(line, @"^\S+  +").Length).ToList();
+
+        Assert.True(columns.Count > 2);
+        Assert.NotEqual(0, Assert.Single(columns.Distinct()));
+    }
+
+    [Fact]
+    public void an_example_has_the_key_below_its_own_parent() =>
+        Assert.DoesNotContain("firewall:", Tool.Run("explain", "site.allow").Out, StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("rack", "zone")]
     [InlineData("even-server", "even-server-count")]
     [InlineData("retry_jion", "retry_join")]

@@ -33,18 +33,8 @@ public sealed class ReplacedTemplateTests : IDisposable
     [MemberData(nameof(Examples))]
     public void copies_of_the_printed_templates_give_the_same_files(string example)
     {
-        var names = Tool.Run("template").Lines;
-        foreach (var name in names)
-            _scratch.Write($"inventories/{name}.liquid", Tool.Run("template", name).Out);
-        var inventory = _scratch.Write(
-            $"inventories/{example}.yml",
-            File.ReadAllText(Repository.PathOf($"inventories/{example}.yml"))
-                + $"\ntemplates: {{ {string.Join(", ", names.Select(name => $"{name}: {name}.liquid"))} }}\n"
-        );
+        BuildExample(example, Tool.Run("template").Lines.ToDictionary(n => n, n => Tool.Run("template", n).Out));
 
-        var built = Tool.Run("build", inventory, "-o", _scratch["output"]);
-
-        Assert.True(built.ExitCode == 0, built.Out + built.Error);
         var expected = ExampleBundles.Build(example).Files.ToDictionary(file => file.Path, file => file.Text);
         var bundle = Assert.Single(Directory.GetDirectories(_scratch["output"]));
         Assert.All(Directory.GetFiles(bundle, "*", SearchOption.AllDirectories), file =>
@@ -53,6 +43,28 @@ public sealed class ReplacedTemplateTests : IDisposable
             if (Path.GetFileName(file) != Manifest.FileName)
                 Assert.Equal(expected[Path.GetRelativePath(bundle, file).Replace('\\', '/')], File.ReadAllText(file));
         });
+    }
+
+    public static IEnumerable<object[]> ReleasesWithExamples =>
+        from release in Releases from example in Repository.Inventories select new object[] { release, example };
+
+    /// <summary>The changelog's earlier versions, since the first one whose templates stay valid.</summary>
+    private static IEnumerable<string> Releases =>
+        Regex.Matches(DocPage.Text("CHANGELOG.md"), @"(?m)(?<=^## )[\d.]+")
+            .Select(heading => heading.Value)
+            .Where(version => version != Manifest.OwnVersion && Version.Parse(version) >= new Version(0, 3));
+
+    [Theory]
+    [MemberData(nameof(ReleasesWithExamples))]
+    public void copies_of_a_released_version_still_work(string release, string example)
+    {
+        var files = Directory.GetFiles(Repository.PathOf($"tests/templates/{release}"));
+
+        BuildExample(example, files.ToDictionary(file => Path.GetFileNameWithoutExtension(file), File.ReadAllText));
+
+        var bundle = Assert.Single(Directory.GetDirectories(_scratch["output"]));
+        var forHosts = ExampleBundles.Build(example).Files.Where(file => file.Path.Split('/').Contains("rootfs"));
+        Assert.All(forHosts, file => Assert.Equal(file.Text, File.ReadAllText(Path.Join(bundle, file.Path))));
     }
 
     [Fact]
@@ -169,6 +181,19 @@ public sealed class ReplacedTemplateTests : IDisposable
         var result = Tool.Run("template", "haproxy.conf");
         Assert.Equal((2, ""), (result.ExitCode, result.Out));
         Assert.Contains("haproxy.cfg", result.Error, StringComparison.Ordinal);
+    }
+
+    private void BuildExample(string example, Dictionary<string, string> templates)
+    {
+        foreach (var (name, text) in templates)
+            _scratch.Write($"inventories/{name}.liquid", text);
+        var inventory = _scratch.Write(
+            $"inventories/{example}.yml",
+            File.ReadAllText(Repository.PathOf($"inventories/{example}.yml"))
+                + $"\ntemplates: {{ {string.Join(", ", templates.Keys.Select(name => $"{name}: {name}.liquid"))} }}\n"
+        );
+        var built = Tool.Run("build", inventory, "-o", _scratch["output"]);
+        Assert.True(built.ExitCode == 0, built.Out + built.Error);
     }
 
     private ProgramResult Build(string name, string text)

@@ -58,7 +58,7 @@ public sealed class GateWordingTests : IDisposable
             change = change with { Old = Hash(change.Old!), New = Hash(change.New!) };
         var gate = new Gate(settings, context);
         var checkedOne = gate.Check(change);
-        var result = new GateResult([hashes ? HashAll(checkedOne) : checkedOne]);
+        var result = new GateResult([hashes ? HashAll(checkedOne) : checkedOne], comparesBundles: true);
         var rules = result.Findings.SelectMany(inventory => inventory.Findings, (_, f) => $"{f.Severity} {f.Rule}");
         return (result.Verdict, gate.ChooseExitCode(result), string.Join(", ", rules.Order(StringComparer.Ordinal)));
     }

@@ -49,7 +49,8 @@ public sealed partial class RiskPageTests
         {
             Assert.NotEmpty(risk.Hosts);
             Assert.True(risk.Span.Exists, "a risk without a place");
-            Assert.All([risk.Message, risk.Help], text => Assert.Matches(@"^[^\s][^\n\r]*\.\z", text));
+            string[] texts = [risk.Message, HelpSteps.OnOneLine(risk.Help)];
+            Assert.All(texts, text => Assert.Matches(@"^[^\s][^\n\r]*\.\z", text));
         });
     }
 

@@ -25,16 +25,11 @@ public sealed class UpgradeRiskTests
             risk.Message,
             StringComparison.Ordinal
         );
-        var hops = risk.Help.Split(" For the upgrade to ");
-        Assert.Equal(
-            [
-                "Use one change per release on this path, servers before clients.",
-                "1.10.12",
-                "1.12.9",
-                "1.14.11",
-            ],
-            hops.Select(h => h.Split(": ")[0])
-        );
+        var (lead, steps) = HelpSteps.Split(risk.Help);
+        Assert.Equal("Use one change per release on this path, servers before clients.", lead);
+        var byHop = steps.Select(step => step["For the upgrade to ".Length..]).GroupBy(step => step.Split(": ")[0]);
+        Assert.Equal(["1.10.12", "1.12.9", "1.14.11"], byHop.Select(hop => hop.Key));
+        string[] hops = [lead, .. byHop.Select(hop => string.Join(' ', hop))];
         Assert.Matches(@"^1\.10\.12: Consul 1\.9\.0 and later support .*\. Set `raft_protocol: 3`", hops[1]);
         Assert.Contains("Run `consul acl token list`", hops[2], StringComparison.Ordinal);
         Assert.Contains("`acl_default_policy` with `acl.default_policy`", hops[2], StringComparison.Ordinal);

@@ -12,14 +12,20 @@ internal sealed class GateTextFormat(bool color, TextWriter output)
     {
         var tone = PlanTextFormat.ChooseTone(result.Verdict ?? Verdict.NoChange);
         output.WriteLine(_text.Paint(SafeText.Sanitize(result.Heading), tone));
+        if (result.Verdict is null)
+            output.WriteLine(GateResult.HowToPlan);
         if (result.Inventories is [var only])
         {
             WriteDetails(only);
             return;
         }
 
-        foreach (var inventory in result.Inventories)
-            output.WriteLine(SafeText.Sanitize($"  {inventory.Path}: {inventory.Heading}"));
+        foreach (var inventory in result.Verdict is null ? [] : result.Inventories)
+        {
+            var heading = inventory.Heading == result.Heading ? "" : $": {inventory.Heading}";
+            output.WriteLine(SafeText.Sanitize($"  {inventory.Path}{heading}"));
+        }
+
         foreach (var inventory in result.Inventories.Where(i => i.HasDetails || i.ListUncountedFindings().Count > 0))
         {
             WriteTitle(inventory.Path);

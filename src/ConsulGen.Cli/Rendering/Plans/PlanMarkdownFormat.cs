@@ -95,8 +95,12 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
             yield return $"{Bullet(message)} ({source})";
         else
             yield return $"- {source}: {Markdown.Sentence(message)}";
-        if (finding.Note is var (name, text))
-            yield return $"  - {name}: {Markdown.Sentence(text)}";
+        if (finding.Note is not var (name, text))
+            yield break;
+        var (lead, steps) = HelpSteps.Split(text);
+        yield return $"  - {name}: {Markdown.Sentence(lead)}";
+        foreach (var step in steps)
+            yield return $"    {Bullet(step)}";
     }
 
     private static string Bullet(string sentence) => "- " + Markdown.Sentence(sentence);

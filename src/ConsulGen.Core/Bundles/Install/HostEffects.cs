@@ -122,7 +122,8 @@ public static class HostEffects
         (old.Revealed, next.Revealed) is (Agent oldAgent, Agent newAgent)
         && RestartHash.Compute(oldAgent) != RestartHash.Compute(newAgent);
 
-    private static bool IsConfiguration(Agent agent, string path)
+    /// <summary>Whether the agent reads this file as a part of its configuration.</summary>
+    public static bool IsConfiguration(Agent agent, string path)
     {
         var isInDirectory = path == $"{agent.Install.ConfigDir}/{Path.GetFileName(path)}";
         return path == SecretsTemplate.FileName || (isInDirectory && Path.GetExtension(path) is ".hcl" or ".json");

@@ -1,7 +1,6 @@
 using System.Net;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;

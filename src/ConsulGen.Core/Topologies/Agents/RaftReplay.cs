@@ -1,5 +1,4 @@
 using ConsulGen.Core.Consul;
-using ConsulGen.Core.Inventories;
 
 namespace ConsulGen.Core.Topologies;
 

@@ -44,16 +44,15 @@ internal sealed class UpgradeSkipsVersions : RiskRule
                 var running = change.OldOf(old.Name);
                 var notes =
                     from hop in hops
-                    let text = string.Join(" ", UpgradeNote.For(hop, old, running, keys))
-                    where text.Length > 0
-                    select $" For the upgrade to {hop.To}: {text}";
+                    from note in UpgradeNote.For(hop, old, running, keys)
+                    select $"For the upgrade to {hop.To}: {note}";
                 report(
                     Severity.Error,
                     servers.First().SpanOf("consul.version"),
                     $"{AgentCount.Describe([.. servers], "server")} in {datacenter.Name} can't upgrade from Consul "
                         + $"{from} to {to} in one step. The supported path is "
                         + $"{from} -> {string.Join(" -> ", hops.Select(hop => hop.To))}.",
-                    $"Use one change per release on this path, servers before clients.{string.Concat(notes)}",
+                    HelpSteps.Join("Use one change per release on this path, servers before clients.", notes),
                     servers.Select(s => s.Name),
                     datacenter: datacenter.Name
                 );

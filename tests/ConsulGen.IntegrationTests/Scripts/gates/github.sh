@@ -97,7 +97,7 @@ test_a_run_without_a_base_says_so() {
     logs 'no plan, because this is the first push'
     event=workflow_dispatch passes
     logs 'no plan, because this is a scheduled or manual run'
-    logs '\| No plan'
+    logs '\| OK: .*no problems'
 }
 
 test_a_job_that_cannot_find_its_base_fails() {
