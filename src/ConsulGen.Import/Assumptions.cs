@@ -49,6 +49,9 @@ internal static class Assumptions
             .Where(v => unknown.All(h => HasAllKeys(v, h)))
             .ToList();
         var release = known.Count > 0 ? known.Max() : NewestPossibleRelease(hosts);
+        // Clients get their license from the servers, so one license counts for all hosts.
+        if (known.Count == 0 && hosts.Any(HasLicense))
+            release = release with { Edition = "ent" };
         findings.Add(
             known.Count > 0 ? ImportRules.Assumed : ImportRules.Todo,
             SourceSpan.None,
@@ -80,6 +83,12 @@ internal static class Assumptions
 
     private static bool HasAllKeys(ConsulVersion release, ImportedHost host) =>
         Setting.FindAll(host.Agent).All(s => AgentKeys.Instance.Find(s.Name)?.IsIntroducedAtOrBefore(release) ?? true);
+
+    private static bool HasLicense(ImportedHost host) =>
+        DefinitionKeys.IsSet(host.Agent, "license_path")
+        || host.Environment.Entries.Select(variable => variable.Key)
+            .Concat(host.Found.Launch?.Variables ?? [])
+            .Any(name => name is "CONSUL_LICENSE" or "CONSUL_LICENSE_PATH");
 
     private static bool HasRelease(ImportedHost host) => host.Consul["version"] is not null;
 }

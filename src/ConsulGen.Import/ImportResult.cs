@@ -65,6 +65,9 @@ public sealed class ImportResult
 
     public int Hosts => Agents.Length;
 
+    /// <inheritdoc cref="InventoryWriter.LacksManagementToken"/>
+    public bool LacksManagementToken => InventoryWriter.LacksManagementToken(Agents);
+
     /// <summary>Whether a file in any format has settings or a command of an agent.</summary>
     public static bool MentionsAgent(string text) => UnreadFiles.MentionsAgent(text);
 

@@ -25,6 +25,8 @@ internal static class InventoryWriter
         }
 
         top.InsertRange(afterConsul, ListDeclined(hosts).Select(key => (key, (Value)ScalarValue.From(false))));
+        if (UsesGivenTokens(hosts))
+            top.Insert(afterConsul, ("acl", DescribeGivenTokens(hosts)));
         if (!secrets.IsEmpty)
             top.Insert(afterConsul, ("secrets", secrets));
         if (hosts.Any(h => h.Found.Host is null))
@@ -34,6 +36,35 @@ internal static class InventoryWriter
 
     public static string NameOf(Federation federation) =>
         federation == Federation.MeshGateways ? "mesh_gateways" : federation.ToString().ToLowerInvariant();
+
+    /// <summary>Whether the inventory will need a management token that the files don't have.</summary>
+    public static bool LacksManagementToken(ImmutableArray<ImportedHost> hosts) =>
+        hosts.Any(host => HasAcls(host.Agent))
+        && !UsesGivenTokens(hosts)
+        && hosts.Select(host => host.Agent).All(config =>
+            (config.At("acl", "tokens", "initial_management") ?? config.At("acl", "tokens", "master")) is null
+            && config["acl_master_token"] is null
+        );
+
+    /// <summary>Whether the files show only clients of another team's cluster, each with its token.</summary>
+    private static bool UsesGivenTokens(ImmutableArray<ImportedHost> hosts) =>
+        hosts.All(host =>
+            host is { IsServer: false, Found: { Host: null, Facts.IsEmpty: true } }
+            && HasAcls(host.Agent)
+            && host.Agent.At("acl", "tokens", "agent") is not null
+        );
+
+    /// <summary>The block <c>acl</c> has other defaults than Consul, so this writes Consul's own.</summary>
+    private static MapValue DescribeGivenTokens(ImmutableArray<ImportedHost> hosts)
+    {
+        // Without `tokens: null`, the agents would get further tokens, such as one for DNS.
+        List<(string, Value)> entries = [("issue_tokens", false), ("tokens", new ScalarValue(ScalarKind.Null, "null"))];
+        if (hosts.Any(host => host.Agent.At("acl", "default_policy") is null))
+            entries.Add(("default_policy", "allow"));
+        if (hosts.Any(host => host.Agent.Map("acl").Flag("enable_token_persistence") is not true))
+            entries.Add(("enable_token_persistence", false));
+        return MapValue.InOrder(entries);
+    }
 
     /// <summary>
     /// Whether the number of voters is even. False if servers are missing from the import, or if some may not vote.

@@ -123,7 +123,8 @@ internal static class ImportCommand
         var from = options.Paths.ToList() is [var only] && Directory.Exists(only) ? only : "DIRECTORY";
         var secrets = "secrets/" + Path.GetFileNameWithoutExtension(file);
         var command = Shell.Line("consulgen", "secrets", file, "-o", secrets, "--from", from);
-        NoteNextStep($"take over the cluster's secrets: {command}", import.Inventory, file, context);
+        var token = import.LacksManagementToken ? "set CONSUL_HTTP_TOKEN to a management token, and " : "";
+        NoteNextStep($"{token}take over the cluster's secrets: {command}", import.Inventory, file, context);
     }
 
     /// <summary>Prints the next step. The inventory's to-dos come before it, because they block it.</summary>

@@ -249,13 +249,13 @@ internal sealed class AgentFinder
         var isOneAgent = isConsulDirectory && sorted.Count(f => f.Config["server"] is not null) < 2;
         if (isOneAgent || (roles.Count < 2 && !AreSeveral(whole)))
         {
-            if (whole is [var first, .. var others] && first.Config["data_dir"] is not null)
-                foreach (var other in others.Where(f => f.Config["data_dir"] is not null))
+            if (whole is [var first, .. var others] && first.Config.Text("data_dir") is { } data)
+                foreach (var other in others.Where(f => f.Config.Text("data_dir") is { } own && own != data))
                     _findings.Add(
                         ImportRules.Todo,
                         new SourceSpan(other.Source, 1, 1, 1),
-                        $"This file and {TruncatedText.Truncate(first.Path)} both set `data_dir`. The inventory has "
-                            + "one agent that reads both.",
+                        $"This file and {Path.GetFileName(first.Path).Truncate()} set different values for `data_dir`. "
+                            + "The inventory has one agent that reads both.",
                         "If they configure different agents, move each to its own directory."
                     );
             return [new FoundAgent(place, place.Name, sorted)];

@@ -4,7 +4,7 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Import;
 
 /// <summary>Reports and removes values that a shell or a template fills in before Consul reads them.</summary>
-internal static class UnresolvedValues
+internal static partial class UnresolvedValues
 {
     /// <summary>These blocks can contain commands and any text, so their values are only reported.</summary>
     private static readonly ImmutableHashSet<string> FreeText =
@@ -30,7 +30,7 @@ internal static class UnresolvedValues
         switch (value)
         {
             case ScalarValue { Text: var text }
-                when (TemplateText.FirstIn(text) ?? TemplateText.NameIn(text, path[^1])) is { } found:
+                when (TemplateText.FirstIn(WithoutOwn(text, path)) ?? TemplateText.NameIn(text, path[^1])) is { } found:
                 var isKept = FreeText.Contains(path[0]);
                 var name = TruncatedText.Truncate(string.Join('.', path));
                 findings.Add(
@@ -54,6 +54,13 @@ internal static class UnresolvedValues
                 return value;
         }
     }
+
+    /// <summary>Leaves out the placeholders that Consul's UI fills in.</summary>
+    private static string WithoutOwn(string text, ImmutableArray<string> path) =>
+        path is ["ui_config", "dashboard_url_templates", ..] ? DashboardPlaceholder().Replace(text, "") : text;
+
+    [GeneratedRegex(@"\{\{\s*(Datacenter|Service\.(Name|Namespace|Partition))\s*\}\}")]
+    private static partial Regex DashboardPlaceholder();
 
     private static string HelpFor(string key) =>
         key switch

@@ -189,12 +189,12 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
             .Replace(".*", "", StringComparison.Ordinal);
         var close = Suggestion.For(entry.Key, AgentKeys.Instance.GetChildren(prefix).Select(k => k.Name));
         var hint = ReplacedKeys.ReplacementFor(name) ?? (close is null ? null : $"Did you mean `{close}`?");
-        var message = $"Consul {ConsulVersion.Newest} has no key `{TruncatedText.Truncate(name)}`.";
-        var help = hint ?? "If your Consul is newer and has this key, set it below `agent`.";
+        var message = $"Consul has no key `{TruncatedText.Truncate(name)}`.";
+        var help = hint ?? $"If your Consul is newer than {ConsulVersion.Newest} and has it, set it below `agent`.";
         findings.Add(
             new Finding(ImportRules.UnknownKey, Severity.Error, entry.KeySpan, message, help)
             {
-                FileHelp = hint is null ? "Remove it, unless your Consul is newer and has this key." : null,
+                FileHelp = hint is null ? $"Remove it, unless your Consul is newer than {ConsulVersion.Newest}." : null,
             }
         );
     }

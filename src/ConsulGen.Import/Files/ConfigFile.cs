@@ -28,15 +28,31 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     /// <summary>Keys that Nomad's configuration has too, or that other JSON files have.</summary>
     private static readonly ImmutableHashSet<string> AmbiguousKeys = ["data_dir", "datacenter", "bind_addr", "server"];
 
-    /// <summary>Blocks in the configuration of Nomad, Vault or consul-template.</summary>
+    /// <summary>Blocks in the configuration of Nomad, Vault, consul-template or Consul-Terraform-Sync.</summary>
     private static readonly ImmutableArray<string> OtherBlocks =
     [
         "advertise",
         "client",
+        "driver",
+        "listener",
         "plugin",
         "server",
+        "storage",
+        "task",
         "template",
         "vault",
+    ];
+
+    /// <summary>Keys of Consul ESM, whose other keys are also an agent's.</summary>
+    private static readonly ImmutableArray<string> MonitorKeys =
+    [
+        "consul_kv_path",
+        "consul_service",
+        "external_node_meta",
+        "http_addr",
+        "node_probe_interval",
+        "node_reconnect_timeout",
+        "ping_type",
     ];
 
     private static readonly ImmutableArray<string> AclRules =
@@ -113,7 +129,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
         if (raw.Entries.Any(e => e.Key is "Kind" or "kind") && raw.Entries.Any(e => e.Key is "Name" or "name"))
             return NotImported("a configuration entry", "Add it to `config_entries`.");
         if (AclRules.Any(k => raw[k] is not null))
-            return NotImported("an ACL policy", "If a service needs it, look at the policies in `acl/` after a build.");
+            return NotImported("an ACL policy", "To let ConsulGen manage it, add it to `acl.policies`.");
         // Consul reads this file, so its unknown keys are mistakes, and no sign of another format.
         if (isInConfigDirectory && raw.Entries.Any(e => ConfigDecoder.KeyOf("", e.Key.Trim()) is not null))
             return Decode(source, raw, findings);
@@ -145,7 +161,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     /// <summary>Decodes it again as an agent of this version does, and reports what that agent refuses.</summary>
     public ConfigFile DecodeAs(ConsulVersion version, FindingBag findings) => Decode(Source, Raw, findings, version);
 
-    /// <summary>Whether it configures Nomad, Vault or consul-template, outside a directory of Consul.</summary>
+    /// <summary>Whether it configures another program, such as Nomad, outside a directory of Consul.</summary>
     public static bool BelongsToAnotherProgram(SourceText source) =>
         !source.Path.Contains("consul.d/", StringComparison.Ordinal)
         && ConfigText.Read(source, new FindingBag()) is { } raw
@@ -211,12 +227,15 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     }
 
     /// <summary>
-    /// Whether the file configures Nomad, Vault or consul-template. A block <c>server</c> shows that, because Consul's
+    /// Whether the file configures a program that isn't an agent. A block <c>server</c> shows that, because Consul's
     /// own <c>server</c> is true or false. A file with only keys that Consul and Nomad share is judged by its path.
     /// </summary>
     private static bool IsOfAnotherProgram(MapValue raw, string path)
     {
-        if (OtherBlocks.Any(key => BlocksAt(key).Any()))
+        if (OtherBlocks.Any(key => BlocksAt(key).Any()) || MonitorKeys.Any(key => raw[key] is not null))
+            return true;
+        // An agent accepts and ignores this block, so that Enterprise's snapshot agent can share its directory.
+        if (raw.Entries is [{ Key: "snapshot_agent" }])
             return true;
         // Other programs describe their connection to Consul in a block `consul`.
         var consulsOwnKeys = AgentKeys.Instance.GetChildren("consul.");

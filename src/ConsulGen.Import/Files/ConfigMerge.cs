@@ -21,7 +21,7 @@ internal static class ConfigMerge
         CollectDefinitions(CollectDefinitions(config, "check", "checks"), "service", "services");
 
     /// <summary>Moves the value of a key such as <c>service</c> to the end of the list <c>services</c>.</summary>
-    private static MapValue CollectDefinitions(MapValue config, string singular, string plural)
+    public static MapValue CollectDefinitions(MapValue config, string singular, string plural)
     {
         if (config.Find(singular) is not { Value: { } single } entry)
             return config;

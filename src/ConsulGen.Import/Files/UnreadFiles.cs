@@ -24,7 +24,8 @@ internal static partial class UnreadFiles
 
     /// <summary>A command, a key that few other programs have, or a variable of an Ansible role.</summary>
     [GeneratedRegex(
-        """consul(?:\.exe|:[\w.-]+|_?bin\w*)?["',} \t]+agent["', \t]+[-\\$]|\bagent["', \t]+--?(?:config-[df]|server)"""
+        """consul(?:\.exe|:[\w.-]+|_?bin\w*)?["',} \t]+agent["', \t]+[-\\$]"""
+            + """|(?<!(?:nomad|snapshot|vault) +)\bagent["', \t]+--?(?:config-[df]|server)"""
             + """|\bimage: *["']?\S*\bconsul\b(?!-)|\[consul_instances"""
             + """|\b(?:(?:retry|start)[_-]join|bootstrap[_-]expect|advertise_addr|client_addr)\b"""
             + """|\bconsul_(?:datacenter|data_\w+|node_role|config\w*|raw_key|acl_\w+|tls_\w+):""",

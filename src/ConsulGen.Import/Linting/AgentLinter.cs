@@ -231,6 +231,9 @@ public sealed class AgentLinter
     /// <param name="shortened">Has a null for each derived key that the host's files lack.</param>
     private YamlMapping CreateHost(ImportedHost host, MapValue shortened)
     {
+        // Files without an address can be only a part of the agent's settings.
+        if (!Address.IsIP(host.Address))
+            shortened = shortened.Without("bind_addr");
         var agent = MapValue.Sorted(host.Agent.Entries.Concat(shortened.Entries.Where(e => host.Agent[e.Key] is null)));
         // Turn off the derived `primary_datacenter`. The first datacenter would otherwise get a value that its files
         // don't have.

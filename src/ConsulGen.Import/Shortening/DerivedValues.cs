@@ -51,9 +51,13 @@ internal static class DerivedValues
         var entries = ImmutableArray.CreateBuilder<Entry>();
         // Defaults stay if the files come from a bundle, because somebody has written them into its inventory.
         var own = host.Found.Host is null ? DefaultValues.Remove(derived with { Config = host.Agent }) : host.Agent;
+        // The user will replace an unknown address, and the agent would then bind only to that one.
+        var keepsBind = !Address.IsIP(host.Address) && host.Found.Host is null;
+        if (keepsBind && host.Agent["bind_addr"] is null)
+            entries.Add(new Entry("bind_addr", SourceSpan.None, new ScalarValue(ScalarKind.Null, "null")));
         foreach (var entry in own.Entries)
         {
-            var isDerivable = Keys.Contains(entry.Key) && !Merged.Contains(entry.Key);
+            var isDerivable = Replaced.Contains(entry.Key) && !(keepsBind && entry.Key == "bind_addr");
             var namesPrimary = isFederated && entry.Key == "primary_datacenter";
             if (!isDerivable || namesPrimary)
                 entries.Add(entry);
@@ -70,7 +74,7 @@ internal static class DerivedValues
         // The agent keeps all logs today, and a takeover must delete none.
         if (derived.Config[LogRetention] is not null && own[LogRetention] is null)
             entries.Add(new Entry(LogRetention, SourceSpan.None, new ScalarValue(ScalarKind.Null, "null")));
-        return MapValue.Sorted(entries.ToImmutable());
+        return MapValue.Sorted(entries.DistinctBy(entry => entry.Key));
     }
 
     private static Topology Resolve(ImmutableArray<ImportedHost> hosts, Federation federation)

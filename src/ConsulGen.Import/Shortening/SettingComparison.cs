@@ -34,6 +34,8 @@ internal static class SettingComparison
         {
             null or ScalarValue { Kind: ScalarKind.Null } or ScalarValue { Kind: ScalarKind.String, Text: "" } => true,
             ListValue list => list.Items.IsEmpty,
+            // Even an empty block registers a proxy.
+            MapValue when path.EndsWith(".sidecar_service", StringComparison.Ordinal) => false,
             MapValue map => map.Entries.All(e => IsDefault($"{path}.{e.Key}", e.Value, agent)),
             ScalarValue or SecretValue or PendingMerge => DefaultValues.IsDefault(path, value, agent),
         };

@@ -251,6 +251,9 @@ public sealed record Launch(SourceSpan Span, string? Name, AgentCommand Command)
     /// <summary>The variables of a supervisor program. Those of a unit stay in <see cref="Systemd"/>.</summary>
     public MapValue Environment { get; init; } = MapValue.Empty;
 
+    /// <summary>The names of a unit's variables, also of those in its <c>EnvironmentFile</c>.</summary>
+    public ImmutableArray<string> Variables { get; init; } = [];
+
     /// <summary>The lines of the unit's <c>[Service]</c>, or the options of the program.</summary>
     public ImmutableArray<IniLine> Directives { get; init; } = [];
 

@@ -68,6 +68,7 @@ internal static partial class UnitReader
         return launch with
         {
             UnitFiles = files,
+            Variables = [.. variables.Keys],
             Directives = [.. ListDirectives(files, "Service")],
             Consul = install,
             Systemd = MapValue.Derived(sections.Where(s => s.Settings is MapValue { IsEmpty: false })),

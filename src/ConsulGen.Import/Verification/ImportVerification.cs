@@ -191,7 +191,16 @@ public sealed class ImportVerification
             ServiceDefinitions.PinSidecarPorts(OldNames.RenameUiKeys(config, agent.Version));
 
         static MapValue ServicesOf(MapValue config) =>
-            config["services"] is ListValue list ? ServiceDefinitions.ById(list, new FindingBag()) : MapValue.Empty;
+            config["services"] is ListValue list
+                ? ServiceDefinitions.ById(list, new FindingBag()).Select(service => JoinChecks(service.Value))
+                : MapValue.Empty;
+
+        // Consul appends `check` to `checks`, also in a sidecar (agent/config/builder.go).
+        static Value JoinChecks(Value value) =>
+            value is MapValue map
+                ? ConfigMerge.CollectDefinitions(map, "check", "checks")
+                    .Select(e => e.Key is "connect" or "sidecar_service" ? JoinChecks(e.Value) : e.Value)
+                : value;
     }
 
     /// <param name="before">Null if it isn't known.</param>
@@ -317,9 +326,18 @@ public sealed class ImportVerification
                 continue;
             if (previous is MapValue a && becomes is MapValue b)
                 Compare($"{name}{key}.", $"{path}{key}.", a, b, agent);
+            else if (key == "checks" && Pair(previous, becomes) is [_, ..] checks)
+                foreach (var (index, (old, next)) in checks.Index())
+                    Compare($"{name}{key}[{index}].", "check.", old, next, agent);
             else
                 Add(agent, name + key, previous, becomes);
         }
+
+        // Empty if the lists have different lengths.
+        static List<(MapValue, MapValue)> Pair(Value? old, Value? next) =>
+            old is ListValue a && next is ListValue b && a.Items.Length == b.Items.Length
+                ? [.. a.ListItems<MapValue>().Zip(b.ListItems<MapValue>())]
+                : [];
     }
 
     private static bool IsSame(string path, Value? before, Value? after, Agent agent)

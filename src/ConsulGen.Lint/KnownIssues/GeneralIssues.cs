@@ -164,6 +164,6 @@ internal static class GeneralIssues
         var hostAndPort = agent.Config.Map("telemetry").Text("dogstatsd_addr")?.Split(':');
         if (hostAndPort is not [var host, _] || host is "localhost" or "unix")
             return false;
-        return IssueConditions.IsHostName(host) && !DnsService.IsConsulName(agent, host);
+        return IssueConditions.IsHostName(host) && !DnsService.IsInDomain(agent, host);
     }
 }

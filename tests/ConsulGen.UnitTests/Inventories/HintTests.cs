@@ -102,6 +102,8 @@ public sealed class HintTests
     [InlineData("node_id: false", "Remove it, and Consul creates", "")]
     [InlineData("wibble: 1", "explain datacenters.NAME.clients.hosts.NAME`", "")]
     [InlineData("config_entries: []", "the top of the inventory", "")]
+    [InlineData("site: { server_name: c, allow: 10.9.0.1, colour: red }", "`consulgen explain site`", "")]
+    [InlineData("site: { server_name: c, allow: 10.9.0.1, add_header: A b }", "`include`", "")]
     [InlineData("groups: [web]", "`traits`", "")]
     public void on_a_host(string guess, string help, string followed) =>
         Follow(Compile(host: guess), help, Compile(host: followed));

@@ -9,10 +9,10 @@ public static class KeyOwners
     private static readonly Lazy<FrozenDictionary<string, string>> Sections = new(() =>
         SchemaPlace
             .ListFrom(new InventorySchema().Root)
-            .Where(place => place is { Path.Length: > 1, Schema.IsDeprecated: false })
+            .Where(place => place is { PathInLevel.Length: > 1, Schema.IsDeprecated: false })
             .Where(place => place.Path[^1].Contains('_', StringComparison.Ordinal))
             .DistinctBy(place => place.Path[^1])
-            .ToFrozenDictionary(place => place.Path[^1], place => string.Join('.', place.Path.SkipLast(1)))
+            .ToFrozenDictionary(place => place.Path[^1], place => string.Join('.', place.PathInLevel.SkipLast(1)))
     );
 
     /// <summary>A help that names <c>prometheus.jobs.NAME</c> for <c>metrics_path</c>. Null if none has it.</summary>

@@ -51,6 +51,11 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         ("agent", "port tags", "It belongs to a service, as in `services: { web: { port: 80, tags: [v1] } }`."),
         ("address", "name", "The host's key is its name. For another node name, write `agent: { node_name: … }`."),
         ("agent", "site", "Move it below `servers`, `clients` or `load_balancers` of a datacenter."),
+        (
+            "server_name",
+            "add_header client_max_body_size error_page location proxy_set_header",
+            "Put nginx's directives into your own file, and list its path in `include`."
+        ),
         ("agent", "pool", "Only `servers`, `clients` and their groups can be a pool."),
         (
             "config_dir",
@@ -147,7 +152,7 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         if (place is null || schema.Properties.Count <= MaxKeys)
             return $"Use one of these keys: {SchemaFindings.Choices(schema.Properties.Keys, "and")}.";
         // The roles share their parts of the schema, and the search finds those of the servers first.
-        var path = place.Path;
+        var path = place.PathInLevel;
         if (role is not null && path is ["datacenters", _, _, ..])
             path = path.SetItem(2, role);
         var name = path.IsEmpty ? "inventory" : string.Join('.', path);
@@ -244,7 +249,7 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         if (mappingKey == "consul")
             return new MisplacedKeys(root, root, mapping, mappingKey: null).Suggest(written);
         var isSpecific = Allows("agent") && words.Contains('_', StringComparison.Ordinal);
-        if (isSpecific && Find(root) is { } place)
+        if (isSpecific && Find(root) is { Path: not ["traits", ..] } place)
             return $"Write `{Nest(place.Path)}` at the top instead.";
         return KeyOwners.Suggest(key);
 

@@ -9,6 +9,9 @@ internal sealed record SchemaPlace(ImmutableArray<string> Path, JsonSchema Schem
 {
     public const string AnyName = "NAME";
 
+    /// <summary>The path from its level. The search finds a key that only lower levels have in a trait first.</summary>
+    public ImmutableArray<string> PathInLevel => Path is ["traits", _, _, ..] ? Path[2..] : Path;
+
     /// <summary>
     /// Lists a schema and all keys below it, the nearest first, without the items of lists. If several keys share a
     /// definition, its own keys are listed only below the first.

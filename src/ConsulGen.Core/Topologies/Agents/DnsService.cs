@@ -8,6 +8,10 @@ public sealed record DnsService(string Address, int Port)
     /// <summary>The port of resolvers.</summary>
     public const int StandardPort = 53;
 
+    /// <summary>Without one of these or an SRV label, Consul answers NXDOMAIN (agent/dns.go, 2.1.1).</summary>
+    private static readonly string[] LookupLabels =
+        ["addr", "api-gateway", "connect", "ingress", "node", "query", "service", "virtual"];
+
     /// <summary>
     /// Where the agent answers DNS queries from its own host, or null if DNS is off, or if only the host knows the
     /// address.
@@ -28,8 +32,16 @@ public sealed record DnsService(string Address, int Port)
             ? [DomainOf(agent), second]
             : [DomainOf(agent)];
 
-    /// <summary>Whether the agent's own DNS server answers for the name.</summary>
+    /// <summary>Whether the name is a lookup that Consul can answer, such as <c>web.service.consul</c>.</summary>
     public static bool IsConsulName(Agent agent, string name) =>
+        DomainsOf(agent).Any(domain =>
+            name.TrimEnd('.').ToLowerInvariant() is var lower
+            && lower.EndsWith("." + domain, StringComparison.Ordinal)
+            && lower[..^domain.Length].Split('.').Any(label => LookupLabels.Contains(label) || label is ['_', ..])
+        );
+
+    /// <summary>Whether the name is in the agent's domain, so that it never asks its recursors for it.</summary>
+    public static bool IsInDomain(Agent agent, string name) =>
         DomainsOf(agent).Any(domain => name.TrimEnd('.').EndsWith("." + domain, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Whether the name finds all instances of the service in the agent's datacenter, without a tag.</summary>

@@ -46,7 +46,7 @@ internal sealed class AddressNotUsable : LintRule
                         agent.SpanOf(value),
                         $"`{key}` {problem.Message}",
                         problem.Help,
-                        fileHelp: Address.IsAny(value.Text) ? FileHelps.UseOwnAddress : null
+                        fileHelp: value.Text == "" || Address.IsAny(value.Text) ? FileHelps.UseOwnAddress : null
                     );
             }
 

@@ -28,7 +28,8 @@ internal sealed class PackageTakesDirectory : LintRule
                     agent.SpanOf(install.Source["user"]),
                     $"HashiCorp's package gives {string.Join(" and ", lost)} to the user {Account} at each upgrade. "
                         + $"The agent runs as {install.User}, and then can't start.",
-                    "Remove `consul.user`, or keep the agent's files outside of /opt/consul and /etc/consul.d."
+                    "Remove `consul.user`, or keep the agent's files outside of /opt/consul and /etc/consul.d.",
+                    fileHelp: $"Run the agent as the user {Account}, or keep its files outside of these directories."
                 );
         }
     }

@@ -82,6 +82,7 @@ internal sealed class RoleConflict : DatacenterRule
                 $"{leaders.Count} servers in {datacenter.Name} start separate clusters, because each one has "
                     + $"`{key}: {server.Config[key]}`.",
                 $"Remove `{key}`. The servers then elect a leader together.",
+                fileHelp: key == "bootstrap" ? $"Remove `{key}`. {FileHelps.ExpectServers}" : FileHelps.ExpectServers,
                 condition: "several-bootstraps"
             );
     }

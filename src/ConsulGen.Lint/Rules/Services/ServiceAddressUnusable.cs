@@ -42,7 +42,7 @@ internal sealed class ServiceAddressUnusable : LintRule
 
     /// <param name="forwarder">An agent behind dnsmasq that has no recursors, if the datacenter has one.</param>
     private static bool NeedsRecursor(string address, Agent? forwarder) =>
-        forwarder is not null && IssueConditions.IsHostName(address) && !DnsService.IsConsulName(forwarder, address);
+        forwarder is not null && IssueConditions.IsHostName(address) && !DnsService.IsInDomain(forwarder, address);
 
     /// <remarks>Run with unbound 1.17.1 and Consul 1.22.7.</remarks>
     private static void CheckHiddenInstances(Datacenter datacenter, Report report)
