@@ -1,5 +1,4 @@
 using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
