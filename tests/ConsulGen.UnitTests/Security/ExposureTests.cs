@@ -74,6 +74,7 @@ public sealed class ExposureTests
     [InlineData(Secure + PlainGrpc, "", "api-unencrypted")]
     [InlineData(Secure + PlainGrpc, "consul: { version: 1.12.9 }", "api-unencrypted")]
     [InlineData($"{Secure}{PlainGrpc}firewall: nftables", "", null)]
+    [InlineData($"gossip: true\ntls: true\nacl: {{ default_policy: allow }}\n{PlainGrpc}", "", null)]
     [InlineData($"{Plain}acl: true\n{PlainGrpc}", "", null)]
     [InlineData($"{Secure}agent: {{ ports: {{ grpc: 8502 }}, addresses: {{ grpc: 169.254.1.1 }} }}", "", null)]
     [InlineData("firewall: ufw", "", "acl-undecided")]

@@ -94,7 +94,9 @@ internal sealed class ExposureFinder(Datacenter datacenter)
             yield return WithoutToken(path, Ability.Read);
         }
 
-        if (agent.Acl.IsOn && IsPlainText(path) && !ContainerBridge.IsOnlyForContainers(path))
+        // With `default_policy: allow`, proxies need no token, and anyone can ask for their keys anyway.
+        var needsTokens = agent.Acl.IsOn && (agent.Acl.DeniesByDefault || !DecidesAcls(agent));
+        if (needsTokens && IsPlainText(path) && !ContainerBridge.IsOnlyForContainers(path))
             yield return CaptureTokens(path);
     }
 
