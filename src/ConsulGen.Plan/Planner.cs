@@ -78,7 +78,7 @@ public static class Planner
             Changes =
             [
                 .. ChangeList.Create(change, objects, text, settings.Hosts, notChecked),
-                .. ChangeList.ForReformatted(bundle?.Meanings.Reformatted ?? [], text),
+                .. bundle is null ? [] : ChangeList.ForUnimportant(bundle.Meanings, text),
             ],
             Unchecked = notChecked,
         };

@@ -98,7 +98,7 @@ internal sealed class BundleDifference
     public List<UnexplainedFile> Files { get; } = [];
 
     /// <summary>What the <see cref="Files"/> change for their programs.</summary>
-    public FileMeanings Meanings => field ??= new(Files);
+    public FileMeanings Meanings => field ??= new(Files, isUpdate: OldVersion != Manifest.OwnVersion);
 
     /// <summary>
     /// Compares the files of two inventories that belong to no host. That takes long for a large cluster, so it is only

@@ -13,11 +13,18 @@ internal sealed record ChangedSetting(UnexplainedFile File, string Key, Value? O
 /// <summary>Sorts files that differ from the committed bundle by what their programs would read in them.</summary>
 internal sealed class FileMeanings
 {
-    public FileMeanings(IEnumerable<UnexplainedFile> files)
+    /// <param name="isUpdate">Whether another version of ConsulGen has written the committed files.</param>
+    public FileMeanings(IEnumerable<UnexplainedFile> files, bool isUpdate)
     {
         foreach (var file in files)
-            Add(file);
+            if (isUpdate && (file.IsForEngine || file is { Host: not null, Path: "setup.sh" }))
+                Installers.Add(file);
+            else
+                Add(file);
     }
+
+    /// <summary>ConsulGen's own scripts, whose changes its changelog describes.</summary>
+    public List<UnexplainedFile> Installers { get; } = [];
 
     /// <summary>The files that only look different.</summary>
     public List<UnexplainedFile> Reformatted { get; } = [];

@@ -35,7 +35,12 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
         foreach (var version in deployedBy)
             yield return ForVersion(version, "To see the lines that it changes, add --diff.");
         if (bundle is not null && bundle.OldVersion != Manifest.OwnVersion)
-            yield return ForVersion(bundle.OldVersion, "Read its changelog.");
+        {
+            var update = ForVersion(bundle.OldVersion, "Read its changelog.");
+            var restarts = change.Hosts.Any(host => host.Update is HostUpdate.Restart or HostUpdate.Replace);
+            yield return restarts ? update : update with { Task = $"Review {update.Subject}, which restarts nothing" };
+        }
+
         foreach (var setting in ForSettings(bundle?.Meanings.Settings ?? []))
             yield return setting;
         foreach (var files in ForFiles(bundle?.Meanings.Others ?? [], DiffersFromCommit))

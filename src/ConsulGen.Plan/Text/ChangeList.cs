@@ -79,14 +79,22 @@ internal sealed class ChangeList(TopologyChange change, ValueText text, HashSet<
             yield return new(DifferenceKind.Changed, "playbook", ["playbook"], "the vendored playbook", "no restart");
     }
 
-    /// <summary>One line for all files that only look different from the committed ones.</summary>
-    public static IEnumerable<Change> ForReformatted(List<UnexplainedFile> files, ValueText text)
+    /// <summary>Counts the files whose difference from the committed ones needs no review.</summary>
+    public static IEnumerable<Change> ForUnimportant(FileMeanings meanings, ValueText text)
     {
-        if (files.Count == 0)
-            yield break;
-        ImmutableArray<string> paths = [.. files.Select(file => text.Format(file.Path)).Distinct()];
-        var title = Quantity.Format(files.Count, "file");
-        yield return new(DifferenceKind.Changed, "file", paths, title, "only the layout or comments change");
+        if (meanings.Reformatted.Count > 0)
+            yield return Count(meanings.Reformatted, "only the layout or comments change");
+        if (meanings.Installers.Count > 0)
+            yield return Count(meanings.Installers, "new versions of ConsulGen's scripts, such as setup.sh");
+
+        Change Count(List<UnexplainedFile> files, string summary) =>
+            new(
+                DifferenceKind.Changed,
+                "file",
+                [.. files.Select(file => text.Format(file.Path)).Distinct()],
+                Quantity.Format(files.Count, "file"),
+                summary
+            );
     }
 
     /// <summary>

@@ -102,6 +102,20 @@ public sealed class WholePullRequestTests : IDisposable
     }
 
     [ConditionalFact("git")]
+    public void an_update_only_counts_our_own_scripts_and_says_that_nothing_restarts()
+    {
+        Edit(ManifestPath, "\"consulgen\": \"", "\"consulgen\": \"0.0.9-");
+        Edit("output/prod/hosts/dc1/s1/setup.sh", "\nset ", "\necho old\nset ");
+        Commit();
+        Consulgen(0, $"build {Prod}");
+
+        var plan = Check(1);
+        Assert.Matches(@"\ANot checked: Review ConsulGen 0\.0\.9\S* -> \S+, which restarts nothing\.\n", plan);
+        Assert.Matches("~ 1 file +new versions of ConsulGen's scripts", plan);
+        Assert.DoesNotContain("echo old", plan);
+    }
+
+    [ConditionalFact("git")]
     public void the_committed_bundle_does_not_depend_on_what_is_staged()
     {
         Edit(Config, "INFO", "WARN");
