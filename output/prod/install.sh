@@ -225,7 +225,7 @@ read_account_id() {
     local entry=''
     if [[ $account != root && ! ${account_ids[$database:$account]-} ]]; then
         if [[ $root ]]; then
-            entry=$(grep -s "^$account:" "$root/etc/$database") || true
+            entry=$(grep -s "^${account//./[.]}:" "$root/etc/$database") || true
         else
             entry=$(getent "$database" "$account") || true
         fi

@@ -1,9 +1,11 @@
+using ConsulGen.Core.Consul;
+
 namespace ConsulGen.Cli;
 
 /// <summary>The page that <c>explain</c> prints for <c>null</c>, for <c>+</c>, and for a key that ends so.</summary>
 internal static class InheritancePage
 {
-    private const string Text = """
+    private static string Text => $$"""
         # + and null
 
         A host inherits values from the top of the inventory, its datacenter, its role and its group. The level nearest
@@ -13,7 +15,7 @@ internal static class InheritancePage
         - `null` removes an inherited value, such as a key of the agent or a service.
 
         ```yaml
-        consul: { version: 2.1.1 }
+        consul: { version: {{ConsulVersion.Recommended}} }
         datacenters:
           dc1:
             servers:

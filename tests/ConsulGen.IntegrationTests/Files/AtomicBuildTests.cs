@@ -79,7 +79,7 @@ public sealed class AtomicBuildTests : IDisposable
                 OutputDirectory.BundleOf(new BundleFile("a", "1\n"), new BundleFile(new string('n', 300), "x\n"))
             )
         );
-        Assert.Empty(Directory.EnumerateFileSystemEntries(_output.Path));
+        Assert.False(Directory.Exists(_output.Path));
     }
 
     [ConditionalFact(Needs.UnixUser)]
