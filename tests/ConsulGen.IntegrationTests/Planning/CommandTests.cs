@@ -39,6 +39,7 @@ public sealed class CommandTests
     public void hosts_change_only_in_their_unit_or_through_a_peer()
     {
         const string old = """
+            consul: { version: 1.21.4 }
             agent: { client_addr: 0.0.0.0 }
             datacenters:
               dc1:
