@@ -213,7 +213,7 @@ public sealed class CheckTests : IDisposable
 
         var comment = Consulgen(0, "check a.yml b.yml --base HEAD --no-bundle --format markdown");
         Assert.Single(Regex.Matches(comment, @"\+ goodbye"));
-        Assert.Contains("It shares 1 unchecked part and 1 change with `a.yml`", comment);
+        Assert.Contains("It shares 1 unchecked part with `a.yml`", comment);
     }
 
     [ConditionalFact("git")]
