@@ -183,7 +183,7 @@ public sealed class BundleWriterTests : IDisposable
     {
         var both = OutputDirectory.BundleOf(new BundleFile("a", "1\n"), new BundleFile("a/b", "2\n"));
         Assert.Throws<BundleWriteException>(() => _output.Build(both));
-        Assert.Empty(Directory.EnumerateFileSystemEntries(_output.Path));
+        Assert.False(Directory.Exists(_output.Path));
         _output.Build(_two);
         Assert.Throws<InvalidOperationException>(() => _output.Build(both));
         Assert.Throws<InvalidOperationException>(() => _output.Check(both));

@@ -203,7 +203,8 @@ public sealed class UnchangedMeaningTests
     public void an_override_that_changes_no_unit_changes_nothing(string old, string next)
     {
         const string Hosts =
-            "datacenters: { dc1: { servers: { hosts: { \"s[1:3]\": { address: \"10.0.0.[1:3]\" } } } } }";
+            "datacenters: { dc1: { consul: { version: 1.21.4 }, "
+            + "servers: { hosts: { \"s[1:3]\": { address: \"10.0.0.[1:3]\" } } } } }";
         Assert.Equal([], Noticed(RiskPage.Plan($"{{ {old}, {Hosts} }}", $"{{ {next}, {Hosts} }}")));
     }
 

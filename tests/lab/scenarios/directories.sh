@@ -37,5 +37,5 @@ fails 'cannot write to /opt/consul' on server1 sh <hosts/dc1/server1/setup.sh
 
 title 'it fails if the agent does not run'
 on server1 'rmdir /opt/consul/bin && install /dev/stdin /usr/local/bin/consul' <<<$'#!/bin/sh\necho broken; exit 1'
-fails 'consul.service: Failed' on server1 sh <hosts/dc1/server1/setup.sh
+fails 'status=1/FAILURE' on server1 sh <hosts/dc1/server1/setup.sh
 on server1 '! test -e /var/lib/consulgen/consul.started'
