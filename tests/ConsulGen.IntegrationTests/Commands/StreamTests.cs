@@ -101,7 +101,7 @@ public sealed class StreamTests : IDisposable
         new() { { "Asia/Kolkata", "tr_TR.UTF-8" }, { "America/St_Johns", "C" } };
 
     /// <summary>Time zone and locale don't change the output.</summary>
-    [Theory]
+    [ConditionalTheory("git")]
     [SampleData(nameof(Environments))]
     public void the_environment_does_not_change_a_bundle(string zone, string locale)
     {
