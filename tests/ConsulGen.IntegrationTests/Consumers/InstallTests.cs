@@ -272,13 +272,15 @@ public class InstallTests
     [ConsulSince("1.7.3")]
     public void works_with_supervisor(string version)
     {
+        // Only supervisor knows that its environment lacks it.
+        const string UnknownVariable = "\nsupervisor: { umask: '%(ENV_MISSING)s' }";
         var said = SystemdMachine.Tell(
             version,
             Functions + TestScript.Read("install/supervisor.sh"),
             ("good", Inventory(version, "supervisor", SystemdMachine.Address)),
             ("debug", Inventory(version, "supervisor", SystemdMachine.Address, ", log_level: DEBUG")),
             ("unreachable", Inventory(version, "supervisor", SystemdMachine.Address, ", client_addr: 10.79.0.99")),
-            ("rejected", Inventory(version, "supervisor", SystemdMachine.Address) + "\nsupervisor: { umask: wide }")
+            ("rejected", Inventory(version, "supervisor", SystemdMachine.Address) + UnknownVariable)
         );
 
         Assert.Equal(
