@@ -20,7 +20,7 @@ public class InstallConsumerTests
     [ConditionalFact("shellcheck")]
     public void scripts_pass_shellcheck()
     {
-        var ran = Run.Program(Programs.Path("shellcheck"), ["--norc", .. Scripts], minutes: 10);
+        var ran = Run.Program(Programs.Path("shellcheck"), ["--norc", .. Scripts]);
 
         Assert.Equal(new ProgramResult(0, "", ""), ran);
     }
