@@ -9,6 +9,9 @@ public interface ISecretOrigins
     /// <summary>How the repository's own files make Git ignore or encrypt a file. Null if they don't.</summary>
     Protection? FindProtection(string path);
 
+    /// <summary>False if no filter can apply to a file. This answer needs no Git.</summary>
+    bool MayHaveFilter(string path);
+
     /// <summary>The first of some files of the bundle that isn't protected like an origin. Null if all are.</summary>
     /// <param name="paths">From the top of the bundle. They needn't exist.</param>
     string? FindExposed(Topology topology, IEnumerable<string> paths, Protection origin);

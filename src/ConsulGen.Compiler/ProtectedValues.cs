@@ -22,6 +22,9 @@ internal static partial class ProtectedValues
             if (origins.FindProtection(file.Location) is { } protection)
                 values.Add(FromFile(file, name, protection, isInventory: document.Bases.Contains(file)));
 
+        // A single file that Git ignores is only a trial, so most inventories work where Git isn't installed.
+        if (input.Sources is [var only] && !origins.MayHaveFilter(only.Location))
+            return [.. values];
         var own = input.Sources.ToDictionary(file => file, file => origins.FindProtection(file.Location));
         // An inventory that Git ignores as a whole is only a trial.
         if (own.Values.All(protection => protection?.Kind == ProtectionKind.Ignored))

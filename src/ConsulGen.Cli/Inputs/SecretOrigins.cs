@@ -12,6 +12,8 @@ internal sealed class SecretOrigins(GitSession git, string output, string? secre
 
     public Protection? FindProtection(string path) => GitProtection.Find(path, git);
 
+    public bool MayHaveFilter(string path) => GitProtection.MayHaveFilter(path);
+
     public string? FindExposed(Topology topology, IEnumerable<string> paths, Protection origin)
     {
         var bundle = LinkPolicy.NameOf(Path.Join(output, topology.Name));

@@ -122,6 +122,21 @@ public sealed class StreamTests : IDisposable
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
     }
 
+    [Fact]
+    public void only_an_inventory_that_a_filter_can_protect_needs_git()
+    {
+        _scratch.Write(".git/HEAD", "ref: refs/heads/main\n");
+        _scratch.Write(".gitattributes", "* text=auto\n");
+        Tool.Run("init", _scratch["inventory.yml"]);
+        Assert.Equal(0, BuildWithoutGit().ExitCode);
+
+        _scratch.Write(".gitattributes", "*.yml filter=git-crypt\n");
+        Assert.Contains("git is not installed", BuildWithoutGit().Error, StringComparison.Ordinal);
+
+        ProgramResult BuildWithoutGit() =>
+            Run.Program(Tool.Program[0], [.. Tool.Program.Skip(1), "build"], directory: _scratch.Path);
+    }
+
     private static (int, string) Code(ProgramResult ran) => (ran.ExitCode, ran.Error);
 
     private ProgramResult Shell(string line) =>

@@ -10,10 +10,7 @@ internal static partial class GitProtection
     /// <param name="countsLocalPatterns">Whether patterns count that only this clone or this user has.</param>
     public static Protection? Find(string path, GitSession git, bool countsLocalPatterns = false)
     {
-        // Git refuses a path that goes through a link.
-        var directory = LinkPolicy.NameOf(Path.GetDirectoryName(Path.GetFullPath(path))!);
-        string[] names = [LinkPolicy.NameOf(path), Path.Join(directory, Path.GetFileName(path))];
-        foreach (var file in names.Distinct())
+        foreach (var file in ListNames(path))
         {
             if (git.FindRepository(file) is not { } repository)
                 continue;
@@ -41,6 +38,31 @@ internal static partial class GitProtection
             ? new(ProtectionKind.Filtered, filter)
             : null;
     }
+
+    /// <summary>Whether any of the repository's files of attributes above a file names a filter.</summary>
+    public static bool MayHaveFilter(string path) => ListNames(path).SelectMany(ListAttributeFiles).Any(NamesFilter);
+
+    /// <summary>The target of a link, and the link itself. Git refuses a path that goes through a link.</summary>
+    private static IEnumerable<string> ListNames(string path)
+    {
+        var directory = LinkPolicy.NameOf(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        string[] names = [LinkPolicy.NameOf(path), Path.Join(directory, Path.GetFileName(path))];
+        return names.Distinct();
+    }
+
+    private static IEnumerable<string> ListAttributeFiles(string file)
+    {
+        if (LinkPolicy.WorkTreeOf(file) is not { } root)
+            yield break;
+        yield return Path.Join(root, ".git/info/attributes");
+        for (var path = file; path != root && Path.GetDirectoryName(path) is { } parent; path = parent)
+            yield return Path.Join(parent, ".gitattributes");
+    }
+
+    /// <remarks>Git follows no link to attributes. It must judge a file that is too large to read here.</remarks>
+    private static bool NamesFilter(string attributes) =>
+        DiskEntry.Read(attributes) is { Kind: EntryKind.File, Length: var length }
+        && (length > Limits.Bytes || File.ReadAllText(attributes).Contains("filter", StringComparison.Ordinal));
 
     /// <summary>
     /// git-crypt with any of its keys, transcrypt, and filters named after other tools for secrets. Most filters, such
