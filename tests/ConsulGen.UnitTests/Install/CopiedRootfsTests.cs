@@ -161,6 +161,15 @@ public sealed class CopiedRootfsTests
     }
 
     [Theory]
+    [InlineData("true", "Read its log.' >&2; exit 1; }")]
+    [InlineData("{ clients: auto_encrypt }", "its certificate.' >&2; }")]
+    public void only_an_agent_that_waits_for_its_certificate_may_keep_its_port_closed(string tls, string timeout)
+    {
+        var files = Build($"tls: {tls}, clients: {{ hosts: {{ c1: {{ address: 10.0.1.1 }} }} }}");
+        Assert.Contains(timeout + "\ndone\n", files["hosts/dc1/c1/setup.sh"], StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("client1", 125)]
     [InlineData("server1", 185)]
     public void a_host_of_init_is_short_enough_to_review(string host, int maxLines)

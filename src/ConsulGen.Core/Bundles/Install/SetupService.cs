@@ -14,6 +14,15 @@ internal sealed record SetupService(string IsRunning, string Report) : ITemplate
     /// <summary>Succeeds once the agent has opened its last port. Null for a proxy.</summary>
     public string? IsListening { get; private init; }
 
+    /// <summary>Whether the agent opens that port only after a server, which may start later, has answered.</summary>
+    public bool MayWait { get; private init; }
+
+    /// <summary>How long the script waits for that port. A server first loads its snapshot.</summary>
+    public int Seconds => MayWait ? 20 : 120;
+
+    /// <summary>What the script says if the port is still closed then.</summary>
+    public string? Timeout { get; private init; }
+
     public static SetupService ForUnit(string name)
     {
         var unit = Shell.Word(name);
@@ -32,7 +41,15 @@ internal sealed record SetupService(string IsRunning, string Report) : ITemplate
             var install => ForCommands(install),
         };
         var port = InstallConf.GetLastPort(agent, HttpApi.FromAgent(agent));
-        return service with { IsListening = $"ss -Hltnp 'sport = :{port}' | grep -q \"pid=$({pid}),\"" };
+        var mayWait = agent.Tls.GetsCertificate;
+        return service with
+        {
+            IsListening = $"ss -Hltnp 'sport = :{port}' | grep -q \"pid=$({pid}),\"",
+            MayWait = mayWait,
+            Timeout = mayWait
+                ? "The agent runs, and waits until a server gives it its certificate."
+                : $"The agent runs, but does not listen on port {port}. Read its log.",
+        };
     }
 
     private static (SetupService, string Pid) ForSupervisor(string program)

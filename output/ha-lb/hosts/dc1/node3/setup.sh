@@ -29,9 +29,10 @@ runuser -u consul -g consul -- test -w /data/consul/data || { echo 'The agent ca
 runuser -u consul -g consul -- test -w /data/consul/log || { echo 'The agent cannot write to /data/consul/log. Give it to consul.' >&2; exit 1; }
 
 systemctl enable --quiet --now consul-server.service
-for _ in $(seq 20); do # until the agent listens. It may first wait for its certificate.
+for second in $(seq 120); do
     sleep 1
     systemctl is-active --quiet consul-server.service || { systemctl status --no-pager --full consul-server.service || true; exit 1; } >&2
     if ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul-server.service),"; then break; fi
+    [ "$second" != 120 ] || { echo 'The agent runs, but does not listen on port 8500. Read its log.' >&2; exit 1; }
 done
 touch $record.started

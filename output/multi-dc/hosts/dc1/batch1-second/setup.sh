@@ -30,9 +30,10 @@ chmod go+rx /etc/consul-second.d/tls # A copy with a strict umask closes new dir
 runuser -u consul -g consul -- test -w /opt/consul-second || { echo 'The agent cannot write to /opt/consul-second. Mount its disk, or give it to consul.' >&2; exit 1; }
 
 systemctl enable --quiet --now consul-second.service
-for _ in $(seq 20); do # until the agent listens. It may first wait for its certificate.
+for second in $(seq 120); do
     sleep 1
     systemctl is-active --quiet consul-second.service || { systemctl status --no-pager --full consul-second.service || true; exit 1; } >&2
     if ss -Hltnp 'sport = :18500' | grep -q "pid=$(systemctl show -p MainPID --value consul-second.service),"; then break; fi
+    [ "$second" != 120 ] || { echo 'The agent runs, but does not listen on port 18500. Read its log.' >&2; exit 1; }
 done
 touch $record.started

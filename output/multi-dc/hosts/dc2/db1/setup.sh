@@ -34,9 +34,10 @@ if ! [ -e "/proc/$(supervisorctl pid consul)/exe" ]; then
     supervisorctl update consul
     supervisorctl start consul >/dev/null || true
 fi
-for _ in $(seq 20); do # until the agent listens. It may first wait for its certificate.
+for second in $(seq 120); do
     sleep 1
     [ -e "/proc/$(supervisorctl pid consul)/exe" ] || { supervisorctl tail consul || true; supervisorctl status consul || true; exit 1; } >&2
     if ss -Hltnp 'sport = :8500' | grep -q "pid=$(supervisorctl pid consul),"; then break; fi
+    [ "$second" != 120 ] || { echo 'The agent runs, but does not listen on port 8500. Read its log.' >&2; exit 1; }
 done
 touch $record.started

@@ -30,9 +30,10 @@ runuser -u consul -g consul -- test -w /data/consul/server2/data || { echo 'The 
 runuser -u consul -g consul -- test -r /data/consul/server2/config || { echo 'The agent cannot read /data/consul/server2/config. Open it and its parents to consul.' >&2; exit 1; }
 
 systemctl enable --quiet --now consul-server2.service
-for _ in $(seq 20); do # until the agent listens. It may first wait for its certificate.
+for second in $(seq 120); do
     sleep 1
     systemctl is-active --quiet consul-server2.service || { systemctl status --no-pager --full consul-server2.service || true; exit 1; } >&2
     if ss -Hltnp 'sport = :28500' | grep -q "pid=$(systemctl show -p MainPID --value consul-server2.service),"; then break; fi
+    [ "$second" != 120 ] || { echo 'The agent runs, but does not listen on port 28500. Read its log.' >&2; exit 1; }
 done
 touch $record.started

@@ -37,9 +37,10 @@ if [ ! -e $record.started ] && [ ! -e $record.state ]; then
     systemctl restart unbound.service
 fi
 systemctl enable --quiet --now unbound.service consul.service
-for _ in $(seq 20); do # until the agent listens. It may first wait for its certificate.
+for second in $(seq 120); do
     sleep 1
     systemctl is-active --quiet consul.service || { systemctl status --no-pager --full consul.service || true; exit 1; } >&2
     if ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul.service),"; then break; fi
+    [ "$second" != 120 ] || { echo 'The agent runs, but does not listen on port 8500. Read its log.' >&2; exit 1; }
 done
 touch $record.started
