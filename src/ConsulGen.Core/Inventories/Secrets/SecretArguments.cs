@@ -35,10 +35,13 @@ public static class SecretArguments
     /// <param name="words">Null stands for an item that isn't text.</param>
     public static List<bool> Find(IEnumerable<string?> words, Doubt doubt = Doubt.Passes)
     {
+        List<string> texts = [.. words.Select(word => word ?? "")];
+        if (!texts.Exists(word => word.StartsWith('-')))
+            return texts.ConvertAll(_ => false);
         var found = new List<bool>();
         var before = "";
         string[] options = [];
-        foreach (var word in words.Select(w => w ?? ""))
+        foreach (var word in texts)
         {
             var isJoined = word is ['-', not '-', _, ..] && options.Contains(word[..2] + "*");
             found.Add(isJoined ? SecretValues.CanBeSecret(word[2..]) : before.StartsWith('-') && IsSecret(word));

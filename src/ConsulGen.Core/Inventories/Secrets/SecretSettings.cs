@@ -19,6 +19,8 @@ public static partial class SecretSettings
     /// <param name="value">Without its quotes.</param>
     public static bool IsSecret(string name, string value, Doubt doubt = Doubt.Passes)
     {
+        if (!SecretNames.HasStem(name))
+            return false;
         // The whole of a dotted name can be too long.
         name = string.Join('.', name.Split('.').TakeLast(2));
         var suggestsSecret = SecretNames.SuggestsSecret(name);
