@@ -56,10 +56,11 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
         var management = AclDomain.FirstToken(domain.Primary, topology);
         var external = topology.ExternalServices.ToLookup(s => s.Agent.BundlePath, s => s.Service.Name);
         var linked = FindLinkedServices(topology);
-        foreach (var agent in domain.Agents.Where(includes))
+        var agents = domain.Agents.Where(includes).ToList();
+        foreach (var (agent, needed) in agents.Zip(ParallelWork.Select(agents, ListRights)))
         {
-            foreach (var needed in AgentToken.FromAgent(agent, management).Where(token => token.Secret is not null))
-                AddToken(agent, FindRights(needed, agent));
+            foreach (var rights in needed)
+                AddToken(agent, rights);
             foreach (var app in agent.Apps)
                 AddApp(agent, app);
             if (agent is { IsServer: true, Pool: not null })
@@ -105,6 +106,13 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             var name = $"{pool.Datacenter}.{pool.Name}.management";
             tokens[name] = new(name) { Users = [(pool, Pool.ManagementSecret)], Policies = ["global-management"] };
         }
+
+        List<TokenRights> ListRights(Agent agent) =>
+            [
+                .. from needed in AgentToken.FromAgent(agent, management)
+                where needed.Secret is not null
+                select FindRights(needed, agent),
+            ];
 
         TokenRights FindRights(AgentToken needed, Agent agent)
         {
