@@ -157,6 +157,7 @@ public sealed class Suppressions
     {
         var comments =
             from file in files
+            where file.Text.Contains(Mark, StringComparison.Ordinal)
             from line in Enumerable.Range(1, file.LineCount)
             let start = file.Line(line).IndexOf("# " + Mark, StringComparison.Ordinal)
             where start >= 0

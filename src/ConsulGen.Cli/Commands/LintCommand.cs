@@ -128,8 +128,8 @@ internal static class LintCommand
         if (input.Unread.Count > 0)
             throw new InputException(string.Join(' ', input.Unread.Values.Take(10)));
         var import = ImportResult.FromFiles(input.Files, release);
-        foreach (var (span, message) in SkippedInput.Find(import))
-            context.Note($"{span.Path}:{span.Line}:{span.Column}: Not checked. {message}");
+        foreach (var note in SkippedInput.Find(import))
+            context.Note($"{note.Position}Not checked. {note.Finding.Message}");
         if (input.Ignored.Count > 0)
             context.Note($"Not checked, because Consul reads only .hcl and .json: {HostNames.Short(input.Ignored)}");
         var compilation = AgentLinter.Run(import, options.Profile)

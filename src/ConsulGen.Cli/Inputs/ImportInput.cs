@@ -113,7 +113,7 @@ internal sealed class ImportInput
         foreach (var entry in listed.OrderBy(e => e.Name, StringComparer.Ordinal))
         {
             var path = directory == "." ? entry.Name : $"{directory.TrimEnd('/')}/{entry.Name}";
-            if (entry.LinkTarget is not null)
+            if (entry.Attributes.HasFlag(FileAttributes.ReparsePoint) && entry.LinkTarget is not null)
                 _unread[path] = $"Skipped {path}, because it is a link. Name its target instead.";
             else if (entry is DirectoryInfo)
                 AddDirectory(path, depth + 1, isCollected);
@@ -146,7 +146,7 @@ internal sealed class ImportInput
             // Bytes that aren't UTF-8 don't hide the words. They are reported when the file is read.
             var text = File.ReadAllText(path);
             return !text.Contains('\0', StringComparison.Ordinal)
-                && (ImportResult.MentionsAgent(text) || $"{path} {text}".Contains("consul", StringComparison.Ordinal));
+                && ($"{path} {text}".Contains("consul", StringComparison.Ordinal) || ImportResult.MentionsAgent(text));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -12,8 +12,17 @@ public static class SkippedInput
     /// <summary>The directives outside of <c>[Service]</c> that each unit has.</summary>
     private static readonly string[] Routine = ["After", "Description", "Documentation", "WantedBy", "Wants"];
 
-    /// <summary>The files that no agent reads, and the directives that no rule reads, each with a sentence.</summary>
-    public static IEnumerable<(SourceSpan Span, string Reason)> Find(ImportResult import)
+    /// <summary>The files that no agent reads, and the directives that no rule reads.</summary>
+    /// <returns>One note for all hosts that have a file with the same name and reason.</returns>
+    public static IEnumerable<ImportNote> Find(ImportResult import) =>
+        from skipped in ListPlaces(import)
+        group skipped.Span by (Path.GetFileName(skipped.Span.Path), skipped.Reason) into places
+        select new ImportNote(
+            new Finding(ImportRules.LeftOut, Severity.Info, places.First(), places.Key.Reason),
+            places.Count() - 1
+        );
+
+    private static IEnumerable<(SourceSpan Span, string Reason)> ListPlaces(ImportResult import)
     {
         var launches = import.Agents.Select(host => host.Found.Launch).OfType<Launch>().ToList();
         var units = launches.SelectMany(launch => launch.UnitFiles).DistinctBy(unit => unit.Source).ToList();

@@ -94,7 +94,7 @@ internal static partial class UnitReader
     public static MapValue ReadService(ImmutableArray<UnitFile> files) =>
         MapValue.Sorted(
             from line in MergeDirectives(files)
-            where UnitSyntax.FindProblem(line) is null
+            where files.All(file => file.FindProblem(line) is null)
             let value = new ScalarValue(ScalarKind.String, line.Setting!.Value.Value) { Origin = new(line.Span) }
             group (Value)value by line.Setting!.Value.Key into values
             select new Entry(
@@ -124,7 +124,7 @@ internal static partial class UnitReader
     public static IEnumerable<IniLine> ListDirectives(ImmutableArray<UnitFile> files, string section) =>
         from file in files
         from line in file.Directives
-        where line.Section == section && UnitSyntax.IsRead(line)
+        where line.Section == section && UnitSyntax.IsRead(line, file)
         where !LaunchSettings.IsOfBundle(file.Source) || !StartGuards.IsGuard(line)
         select line;
 

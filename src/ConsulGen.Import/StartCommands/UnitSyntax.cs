@@ -19,7 +19,7 @@ internal static partial class UnitSyntax
                     ReportBroken(line, "A heading must end with `]`.", "Put a comment into a line of its own.");
                 else if (ExplainIgnored(line) is var (cause, help))
                     findings.Add(ImportRules.IgnoredLine, line.Span, $"systemd ignores this line. {cause}", help);
-                else if (FindProblem(line) is var (rule, problem))
+                else if (file.FindProblem(line) is var (rule, problem))
                     findings.Add(rule, line.Span, problem.Message, problem.Help);
         }
 
@@ -42,10 +42,10 @@ internal static partial class UnitSyntax
     public static bool IsDirective(IniLine line) => line.Setting is var (key, _) && Name().IsMatch(key);
 
     /// <summary>Whether systemd reads at least a part of a line. It can still read the other items of a list.</summary>
-    public static bool IsRead(IniLine line) =>
+    public static bool IsRead(IniLine line, UnitFile file) =>
         IsDirective(line)
         && (
-            FindProblem(line) is null
+            file.FindProblem(line) is null
             || DirectiveTable
                 .Systemd.Find(line.Setting!.Value.Key)
                 .Any(directive => directive.Section == line.Section && directive.Type.HasParts)

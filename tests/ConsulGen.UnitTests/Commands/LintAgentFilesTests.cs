@@ -43,6 +43,15 @@ public sealed class LintAgentFilesTests : IDisposable
         Assert.Contains(skipped, note => note.Contains(named, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void a_file_that_each_host_has_gets_one_note()
+    {
+        for (var n = 1; n <= 3; n++)
+            _scratch.Write($"hosts/s{n}/web.conf", """{ "service": { "name": "web" } }""");
+        var note = Assert.Single(Lint("hosts").Error.Split('\n'), line => line.Contains("Not checked"));
+        Assert.Contains("s1/web.conf:1:1 and 2 other places: ", note, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("services: { consul: { image: hashicorp/consul } }")]
     [InlineData("- hosts: all")]
