@@ -48,11 +48,22 @@ internal static class HostLines
         return [host.Settings, agent.DeclaredConfig, agent.DeclaredServices, agent.Install.Source, .. files];
     }
 
-    private static IEnumerable<Origin> ListOrigins(Value value)
+    private static List<Origin> ListOrigins(Value block)
     {
-        var entries = (value as MapValue)?.Entries ?? [];
-        var keys = entries.Select(entry => entry.Value.Origin with { Span = entry.KeySpan });
-        var children = entries.Select(entry => entry.Value).Concat(value.ListItems<Value>());
-        return [value.Origin, .. keys, .. children.SelectMany(ListOrigins)];
+        var origins = new List<Origin>();
+        Add(block);
+        return origins;
+
+        void Add(Value value)
+        {
+            origins.Add(value.Origin);
+            var entries = (value as MapValue)?.Entries ?? [];
+            foreach (var entry in entries)
+                origins.Add(entry.Value.Origin with { Span = entry.KeySpan });
+            foreach (var entry in entries)
+                Add(entry.Value);
+            foreach (var item in (value as ListValue)?.Items ?? [])
+                Add(item);
+        }
     }
 }

@@ -42,7 +42,8 @@ internal sealed class FindingPairs(CompiledInventory? old, CompiledInventory nex
     {
         var before = Locate(earlier, _oldSubjects ??= new(earlier), rule);
         var after = Locate(next, _newSubjects, rule);
-        var byHost = before
+        // Finding the hosts of a line walks through the whole inventory, and only facts about hosts need that.
+        var byHost = (after.Exists(one => one.Fact.Host is not null) ? before : [])
             .SelectMany(one => one.Hosts, (one, host) => (Key: (one.Condition, host.BundlePath), Fact: one))
             .ToLookup(pair => pair.Key, pair => pair.Fact);
         var shared = before.Where(one => !one.IsOwn).DistinctBy(one => (one.Condition, one.Fact.Span)).ToList();
