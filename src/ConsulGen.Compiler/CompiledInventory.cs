@@ -50,7 +50,7 @@ public record CompiledInventory : ResolvedInput
         }
     }
 
-    private InventoryChecks Checks { get; init; }
+    internal InventoryChecks Checks { get; init; }
 
     private bool IsOldVersion { get; init; }
 

@@ -350,6 +350,7 @@ public static class RuleCatalog
         new("not-an-inventory"),
         new("open-todo"),
         new("pasted-character") { AllowsRendering = true },
+        new("placeholder-in-template"),
         new("port-set-and-offset"),
         new("protective-file-left-out"),
         new("range-mismatch"),

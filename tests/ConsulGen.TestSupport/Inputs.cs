@@ -21,6 +21,8 @@ internal static class Inputs
         new("with-lf.ini", "currency=EUR\n"),
         new("broken.yml", "limit: 6\n  color: red\n"),
         new("shop.yml", "limit: 6\ncolor: red\n"),
+        new("placeholder.liquid", "listen ${address}\n"),
+        new("variable.liquid", "listen {{ address }}\n"),
         new("base.yml", "consul: { version: 1.21.4 }\n"),
         new(
             "alerts.liquid",
@@ -99,13 +101,17 @@ internal static class Inputs
     public static bool IsAboutDecision(string rule) => rule is "acl-undecided" or "certificates-undecided";
 
     /// <summary>Most examples leave out the version, to show only what they are about.</summary>
-    public static Compilation AllowMissingVersion(Compilation compilation, string yaml) =>
-        yaml.Contains("version:", StringComparison.Ordinal)
-            ? compilation
-            : compilation with
-            {
-                Findings = compilation.Findings.RemoveAll(f => f.Rule == "unpinned-version"),
-            };
+    public static Compilation AllowMissingVersion(Compilation compilation, string yaml)
+    {
+        if (yaml.Contains("version:", StringComparison.Ordinal))
+            return compilation;
+        // A plan reports the checks of its old inventory again, and compares no files after an error.
+        if (compilation is CompiledInventory inventory)
+            compilation = inventory with { Checks = inventory.Checks.Add(found => found.RemoveAll(IsAboutVersion)) };
+        return compilation with { Findings = compilation.Findings.RemoveAll(IsAboutVersion) };
+
+        static bool IsAboutVersion(Finding finding) => finding.Rule == "unpinned-version";
+    }
 
     public static bool IsAboutAge(Finding finding) =>
         finding.Rule == "unmaintained-release"

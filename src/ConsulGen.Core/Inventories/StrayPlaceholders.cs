@@ -4,8 +4,8 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Core.Inventories;
 
 /// <summary>
-/// Reports our placeholders in the blocks that go into the bundle as they are written. Other names in <c>${…}</c> can
-/// belong to Prometheus or Consul there.
+/// Reports our placeholders in the blocks and templates that keep them as they are written. Other names in <c>${…}</c>
+/// can belong to Prometheus, Consul or a shell there.
 /// </summary>
 public static partial class StrayPlaceholders
 {
@@ -36,6 +36,36 @@ public static partial class StrayPlaceholders
                 );
         }
     }
+
+    /// <summary>Reports the placeholders in a template's file, unless it can define such a variable itself.</summary>
+    /// <param name="name">The inventory's name of the file.</param>
+    internal static void ReportInTemplate(ScalarValue name, string text, FindingBag findings)
+    {
+        var placeholders = TemplatePlaceholder().Matches(text);
+        if (placeholders.Count == 0)
+            return;
+        var own = OwnVariable().Matches(text).Select(match => match.Groups["name"].Value).ToHashSet();
+        if (placeholders.FirstOrDefault(one => !own.Contains(one.Groups["name"].Value)) is { } found)
+            findings.Add(
+                "placeholder-in-template",
+                name.Span,
+                $"`{found.Value.Truncate()}` stays as it is in {name.Text.Truncate()}, because templates use Liquid.",
+                $"Write `{{{{ {found.Groups["name"].Value.Truncate()} }}}}` there."
+            );
+    }
+
+    [GeneratedRegex(@"(?<![$\\])\$\{(?<name>address|datacenter|node_name|zone|vars\.[\w.]+)\}")]
+    private static partial Regex TemplatePlaceholder();
+
+    /// <summary>A variable of a script or of nginx, as in <c>zone=a</c>, <c>for zone in</c> or <c>$zone</c>.</summary>
+    [GeneratedRegex(
+        """
+        (?<= \$ | \b(?:for|read)\ [\w\ -]{0,60} ) \b(?<name>\w+)
+        | \b(?<name>(?>\w+)) = (?! ["']? \$\{ \k<name> \} )
+        """,
+        RegexOptions.IgnorePatternWhitespace
+    )]
+    private static partial Regex OwnVariable();
 
     [GeneratedRegex(@"\$\{((vars|hosts|servers)\.[^}\s]+|servers)\}")]
     private static partial Regex Placeholder();

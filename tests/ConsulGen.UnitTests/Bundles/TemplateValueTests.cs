@@ -93,6 +93,27 @@ public sealed class TemplateValueTests
     }
 
     [Theory]
+    [InlineData("server ${node_name}.example.org;", true)]
+    [InlineData("address=${address}", true)]
+    [InlineData("zone=a; echo ${zone} ${vars.word}", true)]
+    [InlineData("zone=a; echo ${zone}", false)]
+    [InlineData("for zone in a b; do echo ${zone}; done", false)]
+    [InlineData("read -r name address; echo ${address}", false)]
+    [InlineData("set $zone a; return 200 ${zone};", false)]
+    [InlineData("${HOME} $${address} \\${zone} ${node.datacenter}", false)]
+    public void a_placeholder_in_the_file_of_a_template_is_a_warning(string text, bool isReported)
+    {
+        const string Yaml = """
+            consul: { version: 2.1.1 }
+            acl: false
+            files: { own: { dest: /etc/own, template: own.liquid } }
+            datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
+            """;
+        var inventory = Inputs.CompileFiles([new("x.yml", Yaml)], "x", read: (at, _) => new(new SourceText(at, text)));
+        Assert.Equal(isReported ? ["placeholder-in-template"] : [], inventory.Findings.Select(finding => finding.Rule));
+    }
+
+    [Theory]
     [InlineData("Debian-snmp")]
     [InlineData("john.doe")]
     [InlineData("svc@corp.example.com")]

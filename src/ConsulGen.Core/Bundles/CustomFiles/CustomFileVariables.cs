@@ -40,13 +40,15 @@ public sealed class CustomFileVariables
 
     private static readonly ScalarValue Nothing = new(ScalarKind.Null, "null");
 
-    private readonly Topology _topology;
+    private readonly string _name;
+    private readonly Lazy<ListValue> _hosts;
     private readonly ListValue _datacenters;
     private readonly Dictionary<string, ListValue> _servers;
 
     internal CustomFileVariables(Topology topology)
     {
-        _topology = topology;
+        _name = topology.Name;
+        _hosts = new(() => new([.. topology.Hosts.Where(h => h.Pool is null).Select(Describe)]));
         _datacenters = new ListValue([.. topology.Datacenters.Select(Describe)]);
         // Leave out datacenters whose servers are a pool, which has no list of addresses. A template that uses
         // `servers` gets a finding there.
@@ -55,8 +57,6 @@ public sealed class CustomFileVariables
             .ToDictionary(d => d.Name, d => ListValue.From(d.Servers.Select(s => s.Address)));
     }
 
-    private ListValue Hosts => field ??= new([.. _topology.Hosts.Where(h => h.Pool is null).Select(Describe)]);
-
     internal MapValue For(CustomFile file, Host host, bool listsHosts)
     {
         // Templates can test {% if agent %}, because load balancers have none.
@@ -64,8 +64,8 @@ public sealed class CustomFileVariables
         List<(string Name, Value Value)> variables =
         [
             ("datacenters", _datacenters),
-            (HostList, listsHosts ? Hosts : Nothing),
-            ("name", ScalarValue.From(_topology.Name)),
+            (HostList, listsHosts ? _hosts.Value : Nothing),
+            ("name", ScalarValue.From(_name)),
             ("agent", agent?.Config ?? (Value)Nothing),
             ("consul_version", agent is null ? Nothing : ScalarValue.From(agent.Version.ToString())),
             ("services", new ListValue([.. agent?.Services.Select(s => s.Definition) ?? []])),

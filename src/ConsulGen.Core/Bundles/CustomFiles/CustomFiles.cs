@@ -39,6 +39,8 @@ public sealed class CustomFiles
         _variables = new CustomFileVariables(topology);
     }
 
+    private bool HasTooMuchText => Interlocked.Read(ref _characters) > Limits.OwnFilesText;
+
     /// <summary>Adds the rendered files to the topology.</summary>
     public static Topology RenderAll(Topology topology, Inventory inventory, ReferencedFiles read, FindingBag findings)
     {
@@ -63,15 +65,32 @@ public sealed class CustomFiles
         // Files that list hosts have their own steps, so that many small files don't starve a load balancer's.
         var plainLimits = ShareSteps(all.Count - listing.Count, MinSteps);
         var listingLimits = ShareSteps(listing.Count, MinSteps + (StepsPerHost * hostCount));
-        var expanded = new Dictionary<string, ImmutableArray<ExpandedFile>>();
-        foreach (var host in hosts)
-            expanded[host.BundlePath] =
-            [
-                .. host
-                    .CustomFiles.Select(f => files.Expand(f, host, files.ListsHosts(f) ? listingLimits : plainLimits))
-                    .OfType<ExpandedFile>(),
-            ];
-        return topology.With(expanded);
+        // The threads only look up what this one has read.
+        foreach (var file in all.Where(file => file.IsCopied))
+            files.Copy(file.Source);
+        var problems = findings.CreateSibling();
+        var expanded = problems.ReadAll(hosts, (host, own) =>
+            host.CustomFiles
+                .Select(file => files.Expand(file, host, files.ListsHosts(file) ? listingLimits : plainLimits, own))
+                .OfType<ExpandedFile>()
+                .ToImmutableArray()
+        );
+        if (files.HasTooMuchText)
+        {
+            Limits.Report(
+                findings,
+                all[^1].Span,
+                $"{Limits.Count(Limits.OwnFilesText)} characters in custom files",
+                "Use shorter files, or write them on fewer hosts."
+            );
+            return topology;
+        }
+
+        findings.Add(problems);
+        var byHost = new Dictionary<string, ImmutableArray<ExpandedFile>>();
+        foreach (var (host, own) in hosts.Zip(expanded))
+            byHost[host.BundlePath] = own;
+        return topology.With(byHost);
     }
 
     private static TemplateLimits ShareSteps(int files, int minimum) =>
@@ -80,34 +99,31 @@ public sealed class CustomFiles
     private bool ListsHosts(CustomFile file) =>
         !file.IsCopied && TemplateOf(file)?.Template.Uses(CustomFileVariables.HostList) is true;
 
-    private ExpandedFile? Expand(CustomFile file, Host host, TemplateLimits limits)
+    private ExpandedFile? Expand(CustomFile file, Host host, TemplateLimits limits, FindingBag findings)
     {
-        if (_characters > Limits.OwnFilesText)
+        if (HasTooMuchText)
             return null;
-        if ((file.IsCopied ? Copy(file.Source) : Render(file, host, limits)) is not { } text)
+        if ((file.IsCopied ? Copy(file.Source) : Render(file, host, limits, findings)) is not { } text)
             return null;
-        _characters += text.Length;
-        if (_characters > Limits.OwnFilesText)
-            Limits.Report(
-                _findings,
-                file.Span,
-                $"{Limits.Count(Limits.OwnFilesText)} characters in custom files",
-                "Use shorter files, or write them on fewer hosts."
-            );
+        Interlocked.Add(ref _characters, text.Length);
         return new ExpandedFile(file, text);
     }
 
     private string? Copy(ScalarValue name) =>
         _copies.GetOrAdd((name.Text, name.Span), _ => _read.ReadContent(name, Rule, _findings)?.Text);
 
-    private string? Render(CustomFile file, Host host, TemplateLimits limits)
+    private string? Render(CustomFile file, Host host, TemplateLimits limits, FindingBag findings)
     {
         if (TemplateOf(file) is not var (source, template))
             return null;
         var variables = _variables.For(file, host, ListsHosts(file));
         var (text, problems) = template.Render(variables, Escapes.ForPath(file.Path), limits);
         foreach (var problem in problems)
-            Report(file, source, problem, host);
+        {
+            var message = $"{problem.Message.TrimEnd('.')} on {host.Name}.";
+            Report(findings, file, source, problem with { Message = message });
+        }
+
         return text.EndsWith('\n') || text.Length == 0 ? text : text + "\n";
     }
 
@@ -126,25 +142,31 @@ public sealed class CustomFiles
         var text = source?.Text ?? LiquidSource.Read(file.Source);
         var (template, problem) = Template.Parse(text, dropsTagLines: false);
         if (problem is not null)
-            Report(file, source, problem with { Help = SyntaxHelp }, null);
+            Report(_findings, file, source, problem with { Help = SyntaxHelp });
         if (template is null)
             return null;
         foreach (var mistake in ComparedNames.FindMistakes(template))
-            Report(file, source, mistake, null);
+            Report(_findings, file, source, mistake);
         foreach (var absent in ComparedNames.FindAbsent(template, _inventory))
-            Report(file, source, absent, null, ComparedNames.Rule);
+            Report(_findings, file, source, absent, ComparedNames.Rule);
+        if (source is not null)
+            StrayPlaceholders.ReportInTemplate(file.Source, source.Text, _findings);
         return (source, template);
     }
 
-    private void Report(CustomFile file, SourceText? source, TemplateProblem problem, Host? host, string rule = Rule)
-    {
-        // Reports an error of a shared template once, not for each host.
-        _findings.Add(
+    /// <summary>Its cause makes one finding of an error in a template that many hosts share.</summary>
+    private static void Report(
+        FindingBag findings,
+        CustomFile file,
+        SourceText? source,
+        TemplateProblem problem,
+        string rule = Rule
+    ) =>
+        findings.Add(
             rule,
             source is null ? file.Source.Span : problem.SpanIn(source),
-            host is null ? problem.Message : $"{problem.Message.TrimEnd('.')} on {host.Name}.",
+            problem.Message,
             problem.Help,
             cause: problem.Offset.ToString(CultureInfo.InvariantCulture)
         );
-    }
 }
