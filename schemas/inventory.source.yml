@@ -300,7 +300,7 @@ inherited:
     examples: [second]
     not-on: [top]
   listeners:
-    description: The ports that these load balancers forward, by role.
+    description: The ports of Consul that these load balancers forward, by role.
     $ref: "#/definitions/listeners"
     not-on: [top, datacenter, group]
   software:
@@ -1088,7 +1088,8 @@ definitions:
         enum: [nftables, firewalld, ufw, null]
         examples: [nftables]
       allow:
-        description: Additional addresses that can use a port, by Consul's name of the port.
+        description: >-
+          Additional addresses that can use a port, by Consul's name of the port. The rules don't affect other ports.
         type: [object, "null"]
         properties:
           server:
@@ -1134,7 +1135,7 @@ definitions:
     pattern: "^(nftables|firewalld|ufw)$"
     x-expected: one of nftables, firewalld, ufw
     additionalProperties: false
-    examples: [nftables, { tool: nftables, allow: { http: [10.9.0.0/16] } }]
+    examples: [nftables, { tool: nftables, allow: { dns: [10.9.0.0/16] } }]
 
   gossip:
     description: >-
@@ -1257,7 +1258,8 @@ definitions:
     type: [object, "null"]
     properties:
       ignore:
-        description: Rules to ignore, each with a reason.
+        description: >-
+          Rules to ignore, each with a reason. For only one finding, add "# consulgen:ignore RULE reason" to its line.
         type: [object, "null"]
         additionalProperties:
           description: The reason.

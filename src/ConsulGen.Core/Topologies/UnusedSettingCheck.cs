@@ -52,6 +52,7 @@ public static class UnusedSettingCheck
 
         CheckNullStreams(inventory, written.FindAll(setting => setting.Entry.Key == "systemd"), findings);
         CheckErrorLogs(topology, findings);
+        CheckAllowedPorts(topology, findings);
         CheckPortSets(inventory, topology, findings);
         CheckScrapeCa(inventory, topology, findings);
         CheckExternalNames(topology, findings);
@@ -228,6 +229,32 @@ public static class UnusedSettingCheck
                     $"For systemd's word, put it in quotes: `{name}: \"null\"`. Otherwise, remove it."
                 );
         }
+    }
+
+    /// <summary>Reports callers that the firewall admits to a port which only its own host can reach.</summary>
+    private static void CheckAllowedPorts(Topology topology, FindingBag findings)
+    {
+        var lists =
+            from host in topology.Hosts
+            from entry in host.Firewall?.Source.Map("allow").Entries ?? []
+            where entry.Key is "dns" or "http" or "https" && entry.KeySpan.Exists && entry.Value.Texts().Any()
+            group host by (Port: entry.Key, entry.KeySpan);
+        foreach (var hosts in lists)
+        {
+            var (port, span) = hosts.Key;
+            if (!hosts.All(host => host is Agent agent && IsClosedToOthers(agent, port)))
+                continue;
+            var help = (Agent)hosts.First() switch
+            {
+                var agent when !agent.Ports[port].IsOpen => "Remove it, or turn that port on.",
+                { Acl.IsOn: true } when port == "http" => "Remove it. Other hosts should send their tokens to `https`.",
+                _ => $"Set `agent: {{ addresses: {{ {port}: \"127.0.0.1 ${{address}}\" }} }}`, or remove it.",
+            };
+            Report(findings, span, $"firewall.allow.{port}", "no agent has that port on the network", help);
+        }
+
+        static bool IsClosedToOthers(Agent agent, string port) =>
+            !agent.Ports[port].IsOpen || Listening.IsLocalOnly(agent, port);
     }
 
     private static void CheckPortSets(Inventory inventory, Topology topology, FindingBag findings)

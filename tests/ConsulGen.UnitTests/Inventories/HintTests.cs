@@ -105,6 +105,9 @@ public sealed class HintTests
     [InlineData("site: { server_name: c, allow: 10.9.0.1, colour: red }", "`consulgen explain site`", "")]
     [InlineData("site: { server_name: c, allow: 10.9.0.1, add_header: A b }", "`include`", "")]
     [InlineData("groups: [web]", "`traits`", "")]
+    [InlineData("lint: { ignore: { single-server: test } }", "`# consulgen:ignore RULE reason`", "")]
+    [InlineData("firewall: { tool: nftables, allow: { 9100: any } }", "your own firewall", "firewall: nftables")]
+    [InlineData("services: { a: { port: 1, tags-: [b] } }", "all others in `tags`", "services: { a: { port: 1 } }")]
     public void on_a_host(string guess, string help, string followed) =>
         Follow(Compile(host: guess), help, Compile(host: followed));
 
@@ -124,6 +127,20 @@ public sealed class HintTests
         Assert.EndsWith($"`args: {arguments}`.", finding.Help, StringComparison.Ordinal);
         Assert.Null(finding.Fix);
         Assert.Empty(CompileCheck("args: " + arguments).Findings);
+    }
+
+    [Fact]
+    public void a_listener_for_an_own_service_leads_to_own_files()
+    {
+        var findings = Inputs.Findings(
+            """
+            datacenters:
+              dc1:
+                servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+                load_balancers: { listeners: { web: 80 }, hosts: { lb1: { address: 10.0.2.1 } } }
+            """
+        );
+        Assert.Contains("one of your `files`", Assert.Single(findings, IsError).Help, StringComparison.Ordinal);
     }
 
     [Fact]

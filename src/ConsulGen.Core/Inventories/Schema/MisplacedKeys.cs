@@ -56,6 +56,18 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             "add_header client_max_body_size error_page location proxy_set_header",
             "Put nginx's directives into your own file, and list its path in `include`."
         ),
+        (
+            "agent",
+            "lint",
+            "Move it to the top of the inventory. To accept a finding only here, add the comment "
+                + "`# consulgen:ignore RULE reason` to the line that it shows."
+        ),
+        (
+            "proxies",
+            "*",
+            "Use Consul's name of a port, such as `dns` or `https`, or `proxies` for the mesh. These rules neither open "
+                + "nor close other ports, so leave those to your own firewall."
+        ),
         ("agent", "pool", "Only `servers`, `clients` and their groups can be a pool."),
         (
             "config_dir",
@@ -133,6 +145,9 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             return hint;
         if (mappingKey == "ui" && SuggestUiPlace(key) is { } place)
             return place;
+        if (mappingKey == "listeners" && KeySynonyms.Suggest(written, schema.Properties.Keys) is null)
+            return "List Consul's own ports below `servers` or `clients`, as in `servers: [https]`. To balance your own "
+                + "service, write its nginx configuration as one of your `files`.";
         if (key != written && Allows(key))
             return $"Did you mean `{key}`?";
         if (Allows(key + "_file"))

@@ -45,10 +45,13 @@ internal sealed class UnknownAgentKey : DeclaredKeyRule
         void ReportUnknown()
         {
             var message = $"Consul refuses to start, because `{visit.Name}` is not a configuration key.";
+            // As the opposite of `tags+`. Without its minus, it would keep exactly the items that it should remove.
+            var removes = close is not null && visit.Entry.Key == close + "-";
             var help = SuggestArguments(visit)
+                ?? (removes ? $"To drop an inherited item, list all others in `{close}`." : null)
                 ?? ReplacedKeys.ReplacementFor(visit.Name)
                 ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit));
-            var fix = isSure ? visit.Rename(close!) : null;
+            var fix = isSure && !removes ? visit.Rename(close!) : null;
             report(
                 visit.Entry.KeySpan,
                 message,
