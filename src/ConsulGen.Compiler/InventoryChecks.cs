@@ -22,6 +22,10 @@ internal sealed record InventoryChecks(
     /// <summary>What the inventory reads from files that the team protects.</summary>
     public ImmutableArray<ProtectedValue> Protected { get; init; } = [];
 
+    /// <inheritdoc cref="InventoryDocument.HostListNames"/>
+    public IReadOnlyDictionary<SourceText, SourceSpan> HostLists { get; init; } =
+        ImmutableDictionary<SourceText, SourceSpan>.Empty;
+
     /// <summary>The rules that have been asked for.</summary>
     private ImmutableHashSet<string> Rules { get; init; } = [];
 
@@ -36,7 +40,9 @@ internal sealed record InventoryChecks(
     {
         var wanted = rules.Where(rule => !Rules.Contains(rule)).ToHashSet();
         var topology = inventory.Topology;
-        var searching = Task.Run(() => wanted.Contains(SecretInBundle.Rule) ? WrittenSecret.Find(Root, Files) : []);
+        var searching = Task.Run(() =>
+            wanted.Contains(SecretInBundle.Rule) ? WrittenSecret.Find(Root, Files, HostLists) : []
+        );
         var findings = Found.Copy();
         if (wanted.Contains(UnusedSettings.Rule))
             UnusedSettingCheck.Run(inventory.Inventory, topology, findings);
@@ -52,7 +58,8 @@ internal sealed record InventoryChecks(
         if (SecretInBundle.CreateSearch(topology, searching.GetAwaiter().GetResult(), findings) is { } search)
             fileChecks.Add(search);
         var values = Protected.RemoveAll(value => !wanted.Contains(value.Rule));
-        var origins = new ProtectedValueCheck(topology, values, inventory.Options.SecretOrigins);
+        var git = inventory.Options.Lint ? inventory.Options.SecretOrigins : null;
+        var origins = new ProtectedValueCheck(topology, values, git);
         findings.RemoveAll(finding => finding.Rule == SecretInBundle.Rule && origins.DecidesAbout(finding.Span));
         origins.ReportLists(findings);
         if (origins.NeedsFiles)

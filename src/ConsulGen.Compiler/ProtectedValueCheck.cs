@@ -49,9 +49,9 @@ internal sealed class ProtectedValueCheck : IFileCheck
     {
         var host = part.Host;
         Search(part.Files, isHost: host is not Agent { Pool: not null });
-        foreach (var file in host.CustomFiles)
-            foreach (var value in _pending.Where(value => value.IsSourceOf(file)))
-                value.Paths.Add($"{host.BundlePath}/rootfs{host.ResolveLinks(file.Path)}");
+        foreach (var own in _topology.GetCustomFiles(host))
+            foreach (var found in _pending.Where(found => ProtectedValues.Reaches(found.Value, own)))
+                found.Paths.Add($"{host.BundlePath}/rootfs{host.ResolveLinks(own.File.Path)}");
     }
 
     public void Check(Lazy<List<BundleFile>> clusterFiles) => Search(clusterFiles.Value, isHost: false);
@@ -96,7 +96,7 @@ internal sealed class ProtectedValueCheck : IFileCheck
             Value = value;
             Traces = SearchValues.Create([.. value.Traces], StringComparison.Ordinal);
             var files = topology.Managed.Hosts.SelectMany(host => host.CustomFiles);
-            CustomFiles = [.. files.Where(IsSourceOf).Select(f => f.Span)];
+            CustomFiles = [.. files.Where(file => ProtectedValues.IsSourceOf(value, file)).Select(file => file.Span)];
         }
 
         public ProtectedValue Value { get; }
@@ -107,10 +107,5 @@ internal sealed class ProtectedValueCheck : IFileCheck
 
         /// <summary>The positions of the custom files that have it as their source or template.</summary>
         public HashSet<SourceSpan> CustomFiles { get; }
-
-        public bool IsSourceOf(CustomFile file) =>
-            Value.Location is { } location
-            && !file.IsInline
-            && ReferencedFiles.Resolve(file.Source.Text, file.Source.Span) == location;
     }
 }

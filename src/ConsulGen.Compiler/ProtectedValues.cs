@@ -1,5 +1,6 @@
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Compiler;
 
@@ -34,6 +35,29 @@ internal static partial class ProtectedValues
                 values.Add(FromFile(file, first.Key.Span, protection, isInventory: true));
         return [.. values];
     }
+
+    /// <summary>Marks the own files that have one of the values, so that plans hide their text.</summary>
+    public static Topology MarkFiles(Topology topology, ImmutableArray<ProtectedValue> values)
+    {
+        if (values.IsEmpty)
+            return topology;
+        var files = new Dictionary<string, ImmutableArray<ExpandedFile>>();
+        foreach (var host in topology.Managed.Hosts)
+            files[host.BundlePath] =
+            [
+                .. from file in topology.GetCustomFiles(host)
+                select file with { IsProtected = values.Any(value => Reaches(value, file)) },
+            ];
+        return topology.With(files);
+    }
+
+    public static bool Reaches(ProtectedValue value, ExpandedFile own) =>
+        IsSourceOf(value, own.File) || value.IsReadBy(own.Template);
+
+    public static bool IsSourceOf(ProtectedValue value, CustomFile file) =>
+        value.Location is { } location
+        && !file.IsInline
+        && ReferencedFiles.Resolve(file.Source.Text, file.Source.Span) == location;
 
     /// <param name="isInventory">Whether it has settings, which can reach each file in any form.</param>
     private static ProtectedValue FromFile(SourceText file, SourceSpan name, Protection protection, bool isInventory)

@@ -43,13 +43,20 @@ internal sealed class BundleSearch : IFileCheck
         foreach (var secret in _wanted)
         {
             var text = secret.IsPlaceholder ? secret.Match.Name : secret.PlainPart;
+            var subject = secret switch
+            {
+                { IsInHostList: false } => "This value",
+                { Match.Name: "" or "://" } => "A variable of this list",
+                _ => $"`{secret.Match.Name.Truncate()}` in this list",
+            };
             if (_paths.TryGetValue((secret.IsPlaceholder, text), out var path))
                 findings.Add(
                     SecretInBundle.Rule,
                     secret.Span,
-                    $"This value puts a secret in plain text into `{path}`, which you commit to Git.",
+                    $"{subject} puts a secret in plain text into `{path}`, which you commit to Git.",
                     "Put the secret into a file on the host with your own tools, and name only that file. "
-                        + SecretInBundle.FalseAlarm
+                        + SecretInBundle.FalseAlarm,
+                    cause: secret.IsInHostList ? subject : null
                 );
         }
     }

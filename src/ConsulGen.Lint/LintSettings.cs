@@ -173,6 +173,9 @@ public sealed class Suppressions
         return suppressions;
     }
 
+    /// <summary>Whether a comment is for a rule at this position. Unlike <see cref="Hides"/>, it uses none.</summary>
+    public bool HasComment(string rule, SourceSpan span) => _comments.ContainsKey((span.Source, span.Line, rule));
+
     /// <summary>Whether a comment hides this fact of a rule. The comment counts as used then.</summary>
     public bool Hides(string rule, Fact fact)
     {

@@ -11,6 +11,9 @@ namespace ConsulGen.Cli;
 /// <param name="revision">See <see cref="BaseCommits"/>.</param>
 internal sealed class GitRevision(GitSession git, string revision, Profile profile = Profile.Default) : IInventoryTree
 {
+    /// <summary>A plan hides what is protected today also in the old version. No bundle of it is checked.</summary>
+    private readonly SecretOrigins _origins = new(git, Inventory.UsualOutput);
+
     private readonly Dictionary<GitRepository, BaseCommits> _commits = [];
     private readonly Dictionary<GitCommit, DirectoryAnswers<GitListing>> _listings = [];
     private readonly Dictionary<GitCommit, List<string>> _deleted = [];
@@ -44,7 +47,7 @@ internal sealed class GitRevision(GitSession git, string revision, Profile profi
     public Compilation? Compile(string path) =>
         _compiled.GetOrAdd(
             Path.GetFullPath(path),
-            _ => Compile(path, new() { Profile = profile, Lint = false })?.AsOldVersion()
+            _ => Compile(path, new() { Profile = profile, Lint = false, SecretOrigins = _origins })?.AsOldVersion()
         );
 
     /// <summary>Takes this as the result of <see cref="Compile(string)"/>, because it read the same texts.</summary>

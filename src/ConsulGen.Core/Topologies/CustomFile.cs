@@ -35,4 +35,14 @@ public sealed record CustomFile(string Name, string Path, SourceSpan Span)
 }
 
 /// <summary>An entry of <c>files</c>, with its text for one host.</summary>
-public sealed record ExpandedFile(CustomFile File, string Text);
+public sealed record ExpandedFile(CustomFile File, string Text)
+{
+    /// <summary>The Liquid that has made the text. Empty for a copy.</summary>
+    public string Template { get; init; } = "";
+
+    /// <summary>Whether a protected file is its source, or gives it a variable.</summary>
+    public bool IsProtected { get; init; }
+
+    /// <summary>Whether its text may be a secret, so that plans don't show it.</summary>
+    public bool IsHidden => File.IsPrivate || IsProtected;
+}

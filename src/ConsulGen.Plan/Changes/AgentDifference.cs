@@ -349,7 +349,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         foreach (var custom in topology.GetCustomFiles(host))
         {
             var file = custom.File;
-            var isPrivate = file.IsPrivate || other?.CustomFiles.Any(f => f.Path == file.Path && f.IsPrivate) is true;
+            var isPrivate = custom.IsHidden || other?.CustomFiles.Any(f => f.Path == file.Path && f.IsPrivate) is true;
             var text = isPrivate ? $"checksum {new Content(custom.Text).Hash[..16]}" : custom.Text;
             if (file is not { Mode: "0644", Owner: "root", Group: "root" })
                 text += $"{(text.EndsWith('\n') ? "" : "\n")}mode {file.Mode} {file.Owner}:{file.Group}";

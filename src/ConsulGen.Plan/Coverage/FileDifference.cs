@@ -142,7 +142,8 @@ internal static class FileDifference
         if (host is not { IsManaged: true })
             return [];
         var ofApps = host is Agent agent ? AppFile.ListFor(agent, topology).Where(file => file.IsOwn) : [];
-        var privateFiles = host.CustomFiles.Concat(other?.CustomFiles ?? []).Where(file => file.IsPrivate);
+        var privateFiles = topology.GetCustomFiles(host).Where(own => own.IsHidden).Select(own => own.File)
+            .Concat(other?.CustomFiles.Where(file => file.IsPrivate) ?? []);
         var paths = ofApps.Select(own => own.File.Path).Concat(privateFiles.Select(own => own.Path));
         var hidden = paths.Select(host.ResolveLinks).ToHashSet();
         return new HostPart(host, topology)

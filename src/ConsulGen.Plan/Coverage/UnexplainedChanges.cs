@@ -132,15 +132,16 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
         }
     }
 
-    private static List<string> ListLines(UnexplainedFile file)
+    private List<string> ListLines(UnexplainedFile file)
     {
-        var own = file.Host?.CustomFiles.FirstOrDefault(custom => custom.Path == file.Path);
+        var ofHost = file.Host is null ? [] : change.New.GetCustomFiles(file.Host);
+        var own = ofHost.FirstOrDefault(custom => custom.File.Path == file.Path);
 
         // Hide the lines of a removed file, because nothing says whether it was private.
         if (file.New == "")
             return ["- (the whole file)"];
         var isAligned = own is null && FileDifference.IsHcl(file.Path);
-        return own is { IsPrivate: true } ? [] : FileDifference.Compare(file.Old, file.New, isAligned);
+        return own is { IsHidden: true } ? [] : FileDifference.Compare(file.Old, file.New, isAligned);
     }
 
     private IEnumerable<UncheckedChange> ForSecrets(SecretsChange secrets)

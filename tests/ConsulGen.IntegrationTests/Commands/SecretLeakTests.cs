@@ -182,6 +182,48 @@ public sealed class SecretLeakTests : SecretsFixture
         Assert.Equal(0, Build().ExitCode);
     }
 
+    [ConditionalTheory("git")]
+    [InlineData("source: login", "login")]
+    [InlineData("text: '{{ vars.pin | upcase }}'", "hosts.json")]
+    [InlineData("text: x }, other: { dest: /etc/app/b, text: '${vars.pin}'", "hosts.json")]
+    public void a_plan_shows_no_value_that_git_encrypts(string content, string origin)
+    {
+        Git("init", "-q");
+        Scratch.Write(".gitattributes", $"{origin} filter=git-crypt\noutput/** filter=git-crypt\n");
+        Scratch.Write("prod.yml", WithListedHost($"files: {{ own: {{ dest: /etc/app/a, {content} }} }}"));
+        WriteValue("zebra-before");
+        Git("add", ".");
+        Git("-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "-qm", "first");
+        WriteValue("zebra-after");
+
+        var plan = Tool.Run("plan", Scratch["prod.yml"], "--base", "HEAD", "-o", Scratch["output"]).Out;
+
+        Says("files./etc/app/", plan);
+        Assert.DoesNotContain("zebra", plan, StringComparison.OrdinalIgnoreCase);
+
+        void WriteValue(string value)
+        {
+            Scratch.Write("login", value + "\n");
+            Scratch.Write("hosts.json", $$"""{ "web9": { "address": "10.0.1.9", "pin": "{{value}}" } }""");
+            Assert.Equal(0, Build().ExitCode);
+        }
+    }
+
+    [ConditionalFact("git")]
+    public void a_filter_of_liquid_does_not_hide_a_protected_value()
+    {
+        Git("init", "-q");
+        Scratch.Write(".gitignore", "hosts.json\n*.env\n");
+        Scratch.Write("hosts.json", """{ "web9": { "address": "10.0.1.9", "pin": "zebra-stripes" } }""");
+        const string Plain = "a: { dest: /etc/a.env, text: '{{ vars.pin }}' }";
+        Scratch.Write("prod.yml", WithListedHost($"files: {{ {Plain} }}"));
+        Assert.Equal(0, Build().ExitCode);
+
+        const string Encoded = "b: { dest: /etc/b, text: '{{ vars.pin | base64_encode }}' }";
+        Scratch.Write("prod.yml", WithListedHost($"files: {{ {Plain}, {Encoded} }}"));
+        Assert.Matches("error encrypted-variable: .*rootfs/etc/b`", Build().Out);
+    }
+
     [Theory]
     [InlineData("$ANSIBLE_VAULT;1.1;AES256\n3132\n", "Ansible Vault has encrypted it")]
     [InlineData("\ufeff$ANSIBLE_VAULT;1.2;AES256;prod\r\n3132\r\n", "Ansible Vault has encrypted it")]
@@ -204,6 +246,7 @@ public sealed class SecretLeakTests : SecretsFixture
         Assert.Equal(0, Tool.Run("export", Scratch["prod.yml"], "--secrets", Keys, "-o", Scratch["export"]).ExitCode);
         Directory.Delete(Keys, recursive: true);
         Scratch.Write("shop/secrets.json", $$"""{ "tenant": "{{Uuid}}" }""");
+        Scratch.Write("example.management.token", $"{Guid.Empty}\n");
         Git("add", ".");
         Assert.DoesNotContain("plain copies", Check(), StringComparison.Ordinal);
 
@@ -229,6 +272,14 @@ public sealed class SecretLeakTests : SecretsFixture
 
         Git("check-ignore", "web1/install.conf");
     }
+
+    private static string WithListedHost(string keys) =>
+        Presets + $$"""
+            datacenters:
+              dc1:
+                servers: { hosts: { s1: { address: 10.0.0.1 } } }
+                clients: { hosts_from: { file: hosts.json, vars: [pin] }, {{keys}} }
+            """;
 
     private ProgramResult Build() => Tool.Run("build", Scratch["prod.yml"], "-o", Scratch["output"]);
 

@@ -106,7 +106,7 @@ public sealed class CustomFiles
         if ((file.IsCopied ? Copy(file.Source) : Render(file, host, limits, findings)) is not { } text)
             return null;
         Interlocked.Add(ref _characters, text.Length);
-        return new ExpandedFile(file, text);
+        return new ExpandedFile(file, text) { Template = file.IsCopied ? "" : TemplateOf(file)!.Value.Template.Text };
     }
 
     private string? Copy(ScalarValue name) =>

@@ -26,7 +26,7 @@ public sealed partial class ExportedSecretFiles(Topology topology)
 
     /// <summary>Whether a file for which <see cref="CanBeCopy"/> holds has a secret, and not its placeholder.</summary>
     public static bool HasSecret(string path, string text) =>
-        IsSecretsFile(path) ? SecretOfAgent().IsMatch(text) : Secret().IsMatch(text);
+        (IsSecretsFile(path) ? SecretOfAgent() : Secret()).IsMatch(ExampleToken().Replace(text, ""));
 
     private static bool IsSecretsFile(string path) => path.EndsWith(SecretsTemplate.FileName, StringComparison.Ordinal);
 
@@ -58,6 +58,10 @@ public sealed partial class ExportedSecretFiles(Topology topology)
         RegexOptions.IgnorePatternWhitespace
     )]
     private static partial Regex SecretOfAgent();
+
+    /// <summary>A token that repeats one digit, as in documentation.</summary>
+    [GeneratedRegex(@"([0-9a-f])\1{7}-")]
+    private static partial Regex ExampleToken();
 
     /// <summary>A private key, a token, or a file that is only a gossip key.</summary>
     [GeneratedRegex(@"PRIVATE KEY-----|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|\A[A-Za-z0-9+/]{22,43}==?\s*\z")]

@@ -75,11 +75,14 @@ public sealed class EncryptedVariables
             if ((_marks.GetValueOrDefault(name) ?? fromList) is not { } mark)
                 continue;
             var span = taken.Concat(compared).FirstOrDefault(written => NameOf(written.Text) == name)?.Span;
-            var texts = values.SelectMany(value => value.Leaves()).OfType<ScalarValue>().Select(leaf => leaf.Text);
+            var leaves = values.SelectMany(value => value.Leaves()).OfType<ScalarValue>();
+            ImmutableArray<string> texts = [.. leaves.Select(leaf => leaf.Text).Distinct()];
             yield return new(mark.Protection, Rule, span ?? selections[0].At, mark.Describe(name), mark.Advise())
             {
                 HostList = path,
-                Traces = [.. texts.Distinct().Select(ProtectedValue.FindTrace)],
+                Variable = name,
+                Texts = texts,
+                Traces = [.. texts.Select(ProtectedValue.FindTrace)],
             };
         }
     }

@@ -46,6 +46,10 @@ public sealed class HostsFrom
     /// <summary>The files that were read, without the parts that weren't used.</summary>
     internal IEnumerable<SourceText> Lists => _lists.Values.Select(list => list.Source);
 
+    /// <summary>For each of <see cref="Lists"/>, the first value of the inventory that names it.</summary>
+    internal Dictionary<SourceText, SourceSpan> Names =>
+        _selections.ToDictionary(list => list.Key.Source, list => list.Value[0].Options["file"]!.Span);
+
     /// <summary>The new content of the files that were exported from Ansible: only what the inventory uses.</summary>
     internal IEnumerable<SourceText> Exports =>
         from export in _exports

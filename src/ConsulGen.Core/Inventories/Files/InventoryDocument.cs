@@ -25,6 +25,9 @@ public sealed partial class InventoryDocument(ReferencedFiles files, FindingBag 
     /// <summary>The files that <c>hosts_from</c> names, without the values that it doesn't use.</summary>
     public IEnumerable<SourceText> HostLists => _hostsFrom.Lists;
 
+    /// <inheritdoc cref="HostsFrom.Names"/>
+    public IReadOnlyDictionary<SourceText, SourceSpan> HostListNames => _hostsFrom.Names;
+
     /// <inheritdoc cref="HostsFrom.WholeLists"/>
     public IEnumerable<(SourceText File, SourceSpan Name)> WholeHostLists => _hostsFrom.WholeLists;
 

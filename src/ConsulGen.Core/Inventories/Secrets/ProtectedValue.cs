@@ -43,14 +43,27 @@ public sealed partial record ProtectedValue(
     /// <summary>Texts that show which files of the bundle have it. If none has one, each file can have it.</summary>
     public ImmutableArray<string> Traces { get; init; } = [];
 
+    /// <summary>The name of the variable. Null for a file.</summary>
+    public string? Variable { get; init; }
+
+    /// <summary>The texts of the variable on all hosts. Empty for a file.</summary>
+    public ImmutableArray<string> Texts { get; init; } = [];
+
     /// <summary>The list of hosts that has it, as a path from the current directory. Null for a file.</summary>
     public string? HostList { get; init; }
 
     /// <summary>The <see cref="SourceText.Location"/> of the file whose content it is. Null for a variable.</summary>
     public string? Location { get; init; }
 
+    /// <summary>Whether a template names the variable. Its filters can then hide the traces.</summary>
+    public bool IsReadBy(string template) =>
+        Variable is not null && VariableInTemplate().Matches(template).Any(one => one.Groups[1].Value == Variable);
+
     /// <summary>The longest part of a text that no file format escapes. Empty if it has none.</summary>
     public static string FindTrace(string text) => PlainRun().Matches(text).MaxBy(run => run.Length)?.Value ?? "";
+
+    [GeneratedRegex("""\bvars(?:\.|\[\s*["'])([\w-]+)""")]
+    private static partial Regex VariableInTemplate();
 
     [GeneratedRegex("[A-Za-z0-9_.-]+")]
     private static partial Regex PlainRun();

@@ -81,6 +81,20 @@ public sealed class SecretFinder
     /// <summary>Hides a secret that has no telling name or form in the lines that reports quote.</summary>
     public void Add(SourceSpan secret) => _spans.Add(secret);
 
+    /// <summary>Hides a secret in all messages, wherever it is written.</summary>
+    public void AddText(string secret)
+    {
+        if (secret.Length < MinSecretLength || secret is "null" or "true" or "false")
+            return;
+        _texts.Add(secret);
+        // Messages contain only one line of the text.
+        foreach (var line in secret.Split('\n'))
+            if (line.Trim() is { Length: > MinSecretLength } text)
+                _texts.Add(text);
+        if (secret.Length > PrefixLength)
+            _texts.Add(secret[..TruncatedText.Border(secret, PrefixLength)]);
+    }
+
     /// <summary>Replaces all secrets in the text.</summary>
     public string Hide(string text)
     {
@@ -305,15 +319,7 @@ public sealed class SecretFinder
         {
             case YamlScalar { Text.Length: > 0 } scalar when scalar.Text is not ("null" or "~" or "true" or "false"):
                 _spans.Add(scalar.Span);
-                if (scalar.Text.Length < MinSecretLength)
-                    break;
-                _texts.Add(scalar.Text);
-                // Messages contain only one line of the text.
-                foreach (var line in scalar.Text.Split('\n'))
-                    if (line.Trim() is { Length: > MinSecretLength } text)
-                        _texts.Add(text);
-                if (scalar.Text.Length > PrefixLength)
-                    _texts.Add(scalar.Text[..TruncatedText.Border(scalar.Text, PrefixLength)]);
+                AddText(scalar.Text);
                 break;
             case YamlSequence sequence:
                 foreach (var item in sequence.Items)
