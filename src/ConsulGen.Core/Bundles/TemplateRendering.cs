@@ -15,9 +15,11 @@ public static class TemplateRendering
         return topology.With(templates.WithHosts(variables).WithCache());
     }
 
-    /// <summary>The templates for a host's files.</summary>
+    /// <summary>The templates for a host's files. A team's own needn't work for an unmanaged host.</summary>
     internal static TemplateSet TemplatesFor(this Topology topology, Host host) =>
-        topology.Templates.ReplacesHostFiles ? topology.Templates.ForHost(host.BundlePath) : topology.Templates;
+        !topology.Templates.ReplacesHostFiles ? topology.Templates
+        : host.IsManaged ? topology.Templates.ForHost(host.BundlePath)
+        : TemplateSet.BuiltIn;
 
     private static MapValue ListVariables(Host host) =>
         MapValue.Derived(

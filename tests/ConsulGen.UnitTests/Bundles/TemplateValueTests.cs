@@ -40,6 +40,10 @@ public sealed class TemplateValueTests
     [Theory]
     [InlineData("plain", "plain")]
     [InlineData("{% if vars.version > 1 and vars.version == 2 %}v{{ vars.version }}{% endif %}", "v2.0")]
+    [InlineData("{% case vars.version %}{% when 2 %}a{% endcase %}{{ vars.version | json }}", "a2.0")]
+    [InlineData("{% case vars.version %}{% when '2.0' %}a{% endcase %}", "a")]
+    [InlineData("{% if vars.version == '2.0' %}a{% endif %}", "a")]
+    [InlineData("{% if vars.version > vars.nested.fine %}a{% endif %}", "a")]
     [InlineData("{{ vars.fqdn }} {{ vars.nested.fine }}", "e1.b 1")]
     [InlineData("{% for h in hosts %}{% if h.role == 'server' %}{{ h.vars.fqdn }}{% endif %}{% endfor %}", "s1.a")]
     [InlineData("{% if vars contains 'url' %}yes{% endif %} {{ hosts | uniq | size }}", "yes 3")]
@@ -68,6 +72,8 @@ public sealed class TemplateValueTests
     [InlineData("{{ ${vars.word} }}", "would run as Liquid")]
     [InlineData("{{ servers }}", "`servers` gives a list")]
     [InlineData("{{ servers | append: ':80' }}", "`servers` gives a list")]
+    [InlineData("{{ servers | split: ',' | first }}", "`servers` gives a list")]
+    [InlineData("{% cycle servers, 'x' %}", "`servers` gives a list")]
     [InlineData("{{ hosts | map: 'address' | raw }}", "`hosts` gives a list")]
     [InlineData("{{ hosts | where: 'groups', 'web' | size }}", "`groups` is a list")]
     [InlineData("{{ hosts | where: 'role', 'clients' | size }}", "the role \"clients\"")]
@@ -111,6 +117,27 @@ public sealed class TemplateValueTests
             """;
         var inventory = Inputs.CompileFiles([new("x.yml", Yaml)], "x", read: (at, _) => new(new SourceText(at, text)));
         Assert.Equal(isReported ? ["placeholder-in-template"] : [], inventory.Findings.Select(finding => finding.Rule));
+    }
+
+    [Fact]
+    public void a_plan_needs_no_own_template_for_an_unmanaged_host()
+    {
+        const string Yaml = """
+            consul: { version: 2.1.1 }
+            acl: false
+            templates: { consul.service: unit.liquid }
+            datacenters:
+              dc1:
+                servers: { vars: { x: 1 }, hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+                clients: { managed: false, hosts: { c1: { address: 10.0.1.1 } } }
+
+            """;
+        var unit = TemplateSet.BuiltInText("consul.service") + "# {{ vars.x }}\n";
+
+        Assert.True(Planner.CreatePlan(Read(Yaml), Read(Yaml + "agent: { log_level: debug }"))!.HasChanges);
+
+        Compilation Read(string yaml) =>
+            Inputs.CompileFiles([new("x.yml", yaml)], "x", read: (path, _) => new(new SourceText(path, unit)));
     }
 
     [Theory]
