@@ -37,6 +37,7 @@ public sealed class SecretSearchTests
     [InlineData($"backup --key {Token}")]
     [InlineData("token: s3cr3t!")]
     [InlineData("RABBITMQ_ERLANG_COOKIE=SWQOKXDSQZLRPCLNMEQG")]
+    [InlineData("RABBITMQ_ERLANG_COOKIE=Xk29fjQp1z")]
     [InlineData($"Server=db;Password={Password};Timeout=5")]
     public void a_secret_is_found_once(string text) => Assert.Single(SecretSearch.Find(text));
 
@@ -76,6 +77,10 @@ public sealed class SecretSearchTests
     [InlineData("auth_backend = postgresql.service")]
     [InlineData("password=${K8S_DB1}:${PW2}")]
     [InlineData("password = io.BytesIO()")]
+    [InlineData("/* SPDX-License-Identifier: GPL-2.0-or-later */")]
+    [InlineData("\"license\": \"BSD-3-Clause\"")]
+    [InlineData("encrypt_cipher = AES256GCMSHA384")]
+    [InlineData($"token_audience = {Token}")]
     public void an_ordinary_line_has_no_secret(string text) => Assert.Empty(SecretSearch.Find(text));
 
     [Theory]

@@ -16,6 +16,8 @@ public static partial class SecretSettings
     /// <summary>For a name that only suggests a secret. Abbreviations can look like shorter generated values.</summary>
     private const int MinGeneratedLength = 12;
 
+    private const int MinLicenseLength = 32;
+
     /// <param name="value">Without its quotes.</param>
     public static bool IsSecret(string name, string value, Doubt doubt = Doubt.Passes)
     {
@@ -28,7 +30,7 @@ public static partial class SecretSettings
             return false;
         var form = SecretValues.Classify(value);
         if (form == ValueForm.Generated && suggestsSecret && value.Length >= MinGeneratedLength)
-            return !IsFingerprint(name, value);
+            return !IsFingerprint(name, value) && !IsNameOfLicense(name, value);
         return form >= FindLeastForm(name, value, doubt);
     }
 
@@ -39,7 +41,7 @@ public static partial class SecretSettings
             "token" or "cookie" or "secret" when doubt == Doubt.IsSecret => ValueForm.Plain,
             "token" or "secret" => ValueForm.Mixed,
             // Load balancers name their servers in cookies, such as `app101`.
-            "cookie" => null,
+            "cookie" => ValueForm.Generated,
             _ when name == "-encrypt" || SecretNames.IsName(name) => ValueForm.Plain,
             "auth" when UserAndPassword().IsMatch(value) => ValueForm.Plain,
             "pwd" or "pw" or "credentials" when value.Any(char.IsAsciiDigit) => ValueForm.Plain,
@@ -49,6 +51,10 @@ public static partial class SecretSettings
     /// <summary>GnuPG and apt name a public key by 16 or 40 hex digits in upper case.</summary>
     private static bool IsFingerprint(string name, string value) =>
         SecretNames.GetLastWord(name) is "key" or "encrypt" && !SecretNames.IsName(name) && KeyId().IsMatch(value);
+
+    /// <summary>A name such as <c>BSD-3-Clause</c> looks generated, but the key of a license is longer.</summary>
+    private static bool IsNameOfLicense(string name, string value) =>
+        SecretNames.GetLastWord(name) == "license" && value.Length < MinLicenseLength;
 
     [GeneratedRegex(@"\A[\w.-]+:[^\s:/]{4,}\z")]
     private static partial Regex UserAndPassword();
