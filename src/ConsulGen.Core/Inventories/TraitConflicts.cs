@@ -34,7 +34,7 @@ internal sealed class TraitConflicts
                     _conflicts
                         .GetOrAdd(
                             (earlier, later, string.Join('.', difference.Path)),
-                            _ => new(difference, combination.FindSource(earlier), combination.FindSource(later))
+                            _ => combination.Describe(difference, earlier, later)
                         )
                         .Hosts.Add(host);
         }
@@ -50,14 +50,17 @@ internal sealed class TraitConflicts
         {
             var (difference, loser, winner) = conflict;
             var hosts = HostNames.Short(conflict.Hosts.Distinct().Order(NaturalOrder.Instance));
+            var (decider, otherwise) = conflict.IsShared
+                ? ($"another trait that uses {Quote(earlier)}", $"set it in {Quote(loser)}, with the higher priority")
+                : ("only their names", $"give {Quote(loser)} the higher priority");
             findings.Add(
                 Rule,
                 difference.Later.Span,
                 $"The traits {Quote(earlier)} and {Quote(later)} give {hosts} different values for "
-                    + $"`{key.Truncate(80)}`, and only their names would decide which one wins.",
+                    + $"`{key.Truncate(80)}`, and {decider} would decide which one wins.",
                 FormattableString.Invariant($"To keep this value, set `priority: {priorities[winner]}` in the trait ")
                     + $"{Quote(winner)}. To use the one at {difference.Earlier.Span.Describe(difference.Later.Span)} "
-                    + $"instead, give {Quote(loser)} the higher priority."
+                    + $"instead, {otherwise}."
             );
         }
 
@@ -91,6 +94,9 @@ internal sealed class TraitConflicts
     private sealed record Conflict(Difference Difference, Trait Loser, Trait Winner)
     {
         public List<string> Hosts { get; } = [];
+
+        /// <summary>Whether a trait with a lower priority than the loser brings the earlier value too.</summary>
+        public bool IsShared { get; init; }
     }
 
     /// <summary>The traits that select the same hosts.</summary>
@@ -104,6 +110,12 @@ internal sealed class TraitConflicts
             .GroupBy(pair => pair.trait, pair => pair.source)
             .ToDictionary(all => all.Key, all => all.Where(source => source.Priority == all.First().Priority).ToList());
 
+        /// <summary>For each applied trait, a selected one of the highest priority that brings it.</summary>
+        private readonly Dictionary<Trait, Trait> _highestSource = selected
+            .SelectMany(source => source.Expansion, (source, trait) => (source, trait))
+            .GroupBy(pair => pair.trait, pair => pair.source)
+            .ToDictionary(all => all.Key, all => all.Last());
+
         /// <summary>The unordered pairs that can conflict. Null before they are known.</summary>
         public List<(Trait Earlier, Trait Later)>? Pairs { get; set; }
 
@@ -115,12 +127,17 @@ internal sealed class TraitConflicts
         public IEnumerable<Trait> ListOrderedAfter(Trait trait) =>
             _applied.Skip(_applied.IndexOf(trait) + 1).Where(later => IsOrdered(trait, later));
 
+        public Conflict Describe(Difference difference, Trait earlier, Trait later) =>
+            _highestSource[earlier].Priority > _sources[earlier][0].Priority
+                ? new(difference, _highestSource[earlier], FindSource(later)) { IsShared = true }
+                : new(difference, FindSource(earlier), FindSource(later));
+
         /// <summary>The selected trait whose priority decides when this one applies.</summary>
-        public Trait FindSource(Trait trait) => _sources[trait].Contains(trait) ? trait : _sources[trait][0];
+        private Trait FindSource(Trait trait) => _sources[trait].Contains(trait) ? trait : _sources[trait][0];
 
         /// <summary>Whether priorities or written lists put them in this order, whatever their names are.</summary>
         private bool IsOrdered(Trait earlier, Trait later) =>
-            _sources[earlier][0].Priority < _sources[later][0].Priority
+            _highestSource[earlier].Priority < _sources[later][0].Priority
             || _sources[later].TrueForAll(source => source.Expansion.TakeWhile(t => t != later).Contains(earlier));
     }
 

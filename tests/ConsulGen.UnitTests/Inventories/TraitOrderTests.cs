@@ -87,6 +87,19 @@ public sealed class TraitOrderTests
     }
 
     [Fact]
+    public void a_trait_between_two_that_share_a_base_needs_a_decision()
+    {
+        const string Shared = "base: { vars: { k: 1 } }, a: { @, priority: 1, traits: [base] }, ";
+        const string Lower = Shared + "b: { @, priority: 2, vars: { k: 2 } }, c: { @, priority: 3, traits: [base]";
+
+        var error = Assert.Single(ListErrors(Compile(Lower + " }")));
+
+        Assert.Matches("`priority: 4` in the trait `b`.*set it in `c`", error.Help);
+        Assert.Equal("2", ReadK(Compile(Lower.Replace("priority: 2", "priority: 4", StringComparison.Ordinal) + " }")));
+        Assert.Equal("1", ReadK(Compile(Lower + ", vars: { k: 1 } }")));
+    }
+
+    [Fact]
     public void a_priority_without_hosts_from_is_reported() =>
         Assert.Contains(Compile("a: { priority: 1 }", "traits: [a]").Findings, f => f.Rule == "unused-setting");
 }
