@@ -86,7 +86,8 @@ internal static class Assumptions
 
     private static bool HasLicense(ImportedHost host) =>
         DefinitionKeys.IsSet(host.Agent, "license_path")
-        || host.Environment.Entries.Select(variable => variable.Key)
+        || host.Environment.Entries.Where(variable => variable.Value is not ScalarValue { Text: "" })
+            .Select(variable => variable.Key)
             .Concat(host.Found.Launch?.Variables ?? [])
             .Any(name => name is "CONSUL_LICENSE" or "CONSUL_LICENSE_PATH");
 

@@ -9,6 +9,9 @@ namespace ConsulGen.Import;
 /// </summary>
 internal sealed class AgentFinder
 {
+    /// <summary>Two files that disagree on one of these can be for two agents.</summary>
+    private static readonly string[] OwnKeys = ["data_dir", "node_name", "bind_addr", "advertise_addr"];
+
     private readonly FoundFiles _found;
     private readonly FindingBag _findings;
     private readonly ILookup<string, ConfigFile> _directories;
@@ -249,12 +252,12 @@ internal sealed class AgentFinder
         var isOneAgent = isConsulDirectory && sorted.Count(f => f.Config["server"] is not null) < 2;
         if (isOneAgent || (roles.Count < 2 && !AreSeveral(whole)))
         {
-            if (whole is [var first, .. var others] && first.Config.Text("data_dir") is { } data)
-                foreach (var other in others.Where(f => f.Config.Text("data_dir") is { } own && own != data))
+            foreach (var other in whole.Skip(1))
+                if (Array.Find(OwnKeys, key => Differ(whole[0], other, key)) is { } key)
                     _findings.Add(
                         ImportRules.Todo,
                         new SourceSpan(other.Source, 1, 1, 1),
-                        $"This file and {Path.GetFileName(first.Path).Truncate()} set different values for `data_dir`. "
+                        $"This file and {Path.GetFileName(whole[0].Path).Truncate()} set different values for `{key}`. "
                             + "The inventory has one agent that reads both.",
                         "If they configure different agents, move each to its own directory."
                     );
@@ -377,4 +380,7 @@ internal sealed class AgentFinder
                 return null;
         }
     }
+
+    private static bool Differ(ConfigFile a, ConfigFile b, string key) =>
+        a.Config.Text(key) is { } first && b.Config.Text(key) is { } second && first != second;
 }

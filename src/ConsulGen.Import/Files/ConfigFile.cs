@@ -109,7 +109,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
             return Other("is empty");
         if (isInConfigDirectory && raw.Entries.All(e => ConfigDecoder.KeyOf("", e.Key) is not null))
             return Decode(source, raw, findings);
-        if (IsOfAnotherProgram(raw, source.Path))
+        if (IsOfAnotherProgram(raw, source.Path) && !(isInConfigDirectory && IsOfMonitor(raw)))
             return Other("configures another program, not Consul");
 
         if (IsConfig(raw))
@@ -232,7 +232,10 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     /// </summary>
     private static bool IsOfAnotherProgram(MapValue raw, string path)
     {
-        if (OtherBlocks.Any(key => BlocksAt(key).Any()) || MonitorKeys.Any(key => raw[key] is not null))
+        // Beside a key that only an agent has, a strange one is a mistake.
+        if (raw.Entries.Any(entry => IsOnlyInMainFile(entry.Key)))
+            return false;
+        if (OtherBlocks.Any(key => BlocksAt(key).Any()) || IsOfMonitor(raw))
             return true;
         // An agent accepts and ignores this block, so that Enterprise's snapshot agent can share its directory.
         if (raw.Entries is [{ Key: "snapshot_agent" }])
@@ -241,13 +244,14 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
         var consulsOwnKeys = AgentKeys.Instance.GetChildren("consul.");
         if (BlocksAt("consul").Any(block => consulsOwnKeys.All(key => block[key.Name] is null)))
             return true;
-        return IsPathOfNomad(path) && !raw.Entries.Any(entry => IsOnlyOfConsul(entry.Key));
+        return IsPathOfNomad(path) && !raw.Entries.Any(entry => DefinitionKeys.Contains(entry.Key));
 
         IEnumerable<MapValue> BlocksAt(string key) => raw[key] is { } value ? Maps(value) : [];
 
-        static bool IsOnlyOfConsul(string key) =>
-            (MainFileKeys.Contains(key) && !AmbiguousKeys.Contains(key)) || DefinitionKeys.Contains(key);
+        static bool IsOnlyInMainFile(string key) => MainFileKeys.Contains(key) && !AmbiguousKeys.Contains(key);
     }
+
+    private static bool IsOfMonitor(MapValue raw) => MonitorKeys.Any(key => raw[key] is not null);
 
     private static bool IsPathOfNomad(string path)
     {

@@ -68,7 +68,7 @@ internal static partial class UnitReader
         return launch with
         {
             UnitFiles = files,
-            Variables = [.. variables.Keys],
+            Variables = [.. variables.Where(variable => variable.Value != "").Select(variable => variable.Key)],
             Directives = [.. ListDirectives(files, "Service")],
             Consul = install,
             Systemd = MapValue.Derived(sections.Where(s => s.Settings is MapValue { IsEmpty: false })),

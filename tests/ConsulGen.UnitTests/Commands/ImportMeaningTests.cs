@@ -48,6 +48,37 @@ public sealed class ImportMeaningTests : IDisposable
         Assert.Matches(@"version: \S+\+ent", Run("import", "old").Out);
     }
 
+    [Fact]
+    public void an_empty_variable_is_no_license()
+    {
+        WriteHosts(3, Server, "Environment=CONSUL_LICENSE=");
+
+        Assert.DoesNotContain("+ent", Run("import", "old").Out);
+    }
+
+    [Theory]
+    [InlineData("http_addr = \"0.0.0.0\"")]
+    [InlineData("storage \"raft\" {}")]
+    public void a_key_of_another_program_does_not_hide_an_agent(string key)
+    {
+        WriteHosts(3, $"{Server}\n{key}");
+
+        Assert.Contains("error unknown-agent-key", Run("lint", "old").Out);
+        Assert.Contains("Imported 3 hosts", Run("import", "old").Error);
+    }
+
+    [Fact]
+    public void the_files_of_two_hosts_in_one_directory_are_a_todo()
+    {
+        for (var i = 1; i <= 2; i++)
+            _scratch.Write(
+                $"old/consul.d/web{i}.hcl",
+                $"node_name = \"web{i}\"\ndata_dir = \"/opt/consul\"\nbind_addr = \"10.0.1.{i}\"\n"
+            );
+
+        Assert.Matches("consulgen:todo.*different values for `node_name`", Run("import", "old").Out);
+    }
+
     [Theory]
     [InlineData("/opt/consul", 0)]
     [InlineData("/srv/consul", 1)]
