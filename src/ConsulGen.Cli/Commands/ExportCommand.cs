@@ -78,8 +78,9 @@ internal static class ExportCommand
             .Except(hosts.Select(export.DirectoryOf))
             .ToHashSet();
         var present = topology.DeployedHosts.Where(host => !BelongsToOtherHost(export.DirectoryOf(host)) || Has(host));
+        var outdated = present.Where(IsOutdated).ToHashSet<Host>(ReferenceEqualityComparer.Instance);
         var origin = DescribeOrigin(arguments, options, hashes);
-        var playbook = ExportPlaybook.ListFiles([.. present], export, origin, IsOutdated);
+        var playbook = ExportPlaybook.ListFiles([.. present], export, origin, outdated.Contains);
         var dropped = new DroppedHosts(directory, topology);
         var (written, deleted) = directory.Write([.. result.Files, .. playbook, .. dropped.Files], BelongsToOtherHost);
         if (servers.Count > 0)
@@ -109,7 +110,11 @@ internal static class ExportCommand
             $"{options.Output}: {Quantity.Format(hosts.Count, "host")}, {Quantity.Format(written, "file")} written, "
                 + $"{deleted} deleted."
         );
-        context.Note(DescribeNextStep(arguments, options));
+        // The playbook refuses the older files of the other hosts.
+        string[] limit = outdated.Count > 0
+            ? ["--limit", ExportPlaybook.FormatLimit([.. present], host => !others.Contains(export.DirectoryOf(host)))]
+            : [];
+        context.Note(DescribeNextStep(arguments, options, limit));
         return ExitCode.Ok;
 
         bool BelongsToOtherHost(string path) => others.Contains(path.Split('/')[0]);
@@ -172,12 +177,12 @@ internal static class ExportCommand
         secrets.FormatCommand("apply", options.Bundles == CommandOptions.DefaultOutput ? [] : ["-o", options.Bundles]);
 
     /// <summary>Leads to the way that the bundle's README shows.</summary>
-    private static string DescribeNextStep(SecretsArguments secrets, ExportOptions options)
+    private static string DescribeNextStep(SecretsArguments secrets, ExportOptions options, string[] limit)
     {
         var playbook = LocalPath.Join(options.Output, ExportPlaybook.FileName);
         var hosts = LocalPath.Join(options.Output, ExportPlaybook.InventoryName);
         return secrets.Topology.Deploy.HasExternalHosts
-            ? $"Next, install them: {Shell.Line("ansible-playbook", "-i", hosts, "-u", "root", playbook)}"
+            ? $"Next, install them: {Shell.Line(["ansible-playbook", "-i", hosts, "-u", "root", .. limit, playbook])}"
             : $"Only your own tools need these files. To deploy, run: {FormatApply(secrets, options)}";
     }
 

@@ -26,6 +26,10 @@ public static class ExportPlaybook
             new("export.json", origin.ToJson()),
         ];
 
+    /// <summary>The value of <c>--limit</c> that selects some of the hosts of <see cref="ListFiles"/>.</summary>
+    public static string FormatLimit(List<Host> hosts, Func<Host, bool> isChosen) =>
+        string.Join(',', FallbackInventory.ListNames([.. hosts.OrderBy(IsSecondary)], isChosen));
+
     /// <summary>The playbook keeps the order of the list, and a primary datacenter must upgrade first.</summary>
     private static bool IsSecondary(Host host) => host is Agent { IsServer: true, Acl.IsInPrimary: false };
 }

@@ -25,13 +25,7 @@ internal static class FallbackInventory
         ]);
         return YamlWriter.Write(MapValue.InOrder(("all", all)), GeneratedComment.Text).ToString();
 
-        string NameOf(IEnumerable<Host> machine)
-        {
-            var host = machine.First();
-            var isTaken = host.Name is "all" or "ungrouped" or "localhost" || hostsByName[host.Name].Skip(1).Any();
-            return machine.Select(h => h.AnsibleName).FirstOrDefault(n => n is not null)
-                ?? (isTaken ? $"{host.Name}.{host.Datacenter}" : host.Name);
-        }
+        string NameOf(IEnumerable<Host> machine) => NameMachine(machine, hostsByName);
 
         MapValue VariablesOf(IEnumerable<Host> machine)
         {
@@ -57,6 +51,21 @@ internal static class FallbackInventory
                 .With("consulgen_addresses", ListValue.From(addresses))
                 .With("consulgen_exports", MapValue.InOrder(exports));
         }
+    }
+
+    /// <summary>The names of the machines that have one of the chosen hosts.</summary>
+    public static IEnumerable<string> ListNames(List<Host> hosts, Func<Host, bool> isChosen)
+    {
+        var hostsByName = hosts.ToLookup(h => h.Name);
+        return hosts.GroupBy(h => h.MachineId).Where(m => m.Any(isChosen)).Select(m => NameMachine(m, hostsByName));
+    }
+
+    private static string NameMachine(IEnumerable<Host> machine, ILookup<string, Host> hostsByName)
+    {
+        var host = machine.First();
+        var isTaken = host.Name is "all" or "ungrouped" or "localhost" || hostsByName[host.Name].Skip(1).Any();
+        return machine.Select(h => h.AnsibleName).FirstOrDefault(n => n is not null)
+            ?? (isTaken ? $"{host.Name}.{host.Datacenter}" : host.Name);
     }
 
     private static MapValue Variables(params IEnumerable<(string Name, string? Text)> variables) =>

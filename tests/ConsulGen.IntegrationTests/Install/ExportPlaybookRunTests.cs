@@ -188,9 +188,9 @@ public sealed class ExportPlaybookRunTests : IDisposable
     [ConditionalFact(Needs.LinuxHost, Playbook)]
     public void an_export_of_one_host_leaves_the_others_refused()
     {
-        Build(Inventory + "agent: { log_level: warn }");
+        Build(Inventory + "agent: { client_addr: 0.0.0.0 }\ndeploy: { hosts: external, api: 'http://10.0.0.1:8500' }");
         Directory.Delete(_directory["export/web1"], recursive: true);
-        Export("web1");
+        Assert.Contains(" --limit web1 ", Export("web1"));
 
         AssertRefused(Play(Playbook), "The files of web2 are from an older export");
         Assert.Equal(0, Play(Playbook, "--limit", "web1").ExitCode);
@@ -209,13 +209,14 @@ public sealed class ExportPlaybookRunTests : IDisposable
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
     }
 
-    private void Export(params string[] hosts)
+    private string Export(params string[] hosts)
     {
         string[] directories = ["-o", _directory["export"], "--bundles", _directory["output"]];
         var ran = Tool.Run(["export", _directory["prod.yml"], .. hosts, .. directories]);
         Assert.True(ran.ExitCode == 0, ran.Error);
         foreach (var script in Directory.GetFiles(_directory["export"], "install.sh", SearchOption.AllDirectories))
             File.WriteAllText(script, StandIn);
+        return ran.Error;
     }
 
     private ProgramResult Play(string program, params string[] options) =>
