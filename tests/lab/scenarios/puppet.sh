@@ -1,5 +1,5 @@
 # shellcheck shell=bash source=common.sh
-# All hosts of puppet.yml run the manifest of docs/deploy/install-script.md at the same moment.
+# All hosts of puppet.yml run the manifest of docs/reference/install-script.md at the same moment.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 guide=${BASH_SOURCE[0]%/*}/../../../docs/deploy/install-script.md
@@ -70,7 +70,8 @@ holds() { [[ $(api server1 "kv/consulgen/restart/$2?raw") == "$1" ]]; } # HOST L
 
 prepare
 cd "$HOME"
-for host in "${hosts[@]}"; do print_block puppet 1 | on "$host" 'mkdir -p /var/lib/puppet && cat >site.pp'; done
+manifest=$(guide=${guide%/deploy/*}/reference/install-script.md print_block puppet 1)
+for host in "${hosts[@]}"; do on "$host" 'mkdir -p /var/lib/puppet && cat >site.pp' <<<"$manifest"; done
 
 title 'the first start'
 publish --new-cluster
