@@ -1983,7 +1983,7 @@ definitions:
                 for:
                   description: How long the alert's condition must hold before it fires.
                   type: [string, "null"]
-                  pattern: "^(?=[0-9])([0-6]d)?([0-9]{1,2}h)?([0-9]{1,3}m)?([0-9]{1,4}s)?$"
+                  pattern: "^(?=[0-9])([0-6]d)?(([0-9]{1,2}|1[0-5][0-9]|16[0-7])h)?([0-9]{1,3}m)?([0-9]{1,4}s)?$"
                   x-expected: a duration below a week, such as "10m" or "1h30m"
                   examples: [10m]
                 labels:

@@ -30,7 +30,8 @@ internal sealed partial class BaselineKeys(string baselinePath)
         var name = subjects.FindName(fact.Span);
         // A baseline goes to Git, so it has only what a report would show.
         var line = _sources.GetOrAdd(compilation.YamlFiles, _ => new(compilation)).Line(fact.Span);
-        var isShown = name != key && name is not ("true" or "false")
+        // A command can have a password in any of its words.
+        var isShown = name != key && name is not ("true" or "false") && !name.Any(char.IsWhiteSpace)
             && line?.Contains(name, StringComparison.Ordinal) is true;
         string?[] words =
         [

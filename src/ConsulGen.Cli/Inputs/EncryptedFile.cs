@@ -5,8 +5,9 @@ namespace ConsulGen.Cli;
 /// <summary>Recognizes, by its content, a file that Ansible or Git would decrypt, and that ConsulGen doesn't.</summary>
 internal static class EncryptedFile
 {
+    /// <param name="isForHosts">False for a part of the inventory, such as a base or a list of hosts.</param>
     /// <returns>Null if the bytes aren't encrypted.</returns>
-    public static FileResult? Refuse(ReadOnlySpan<byte> bytes)
+    public static FileResult? Refuse(ReadOnlySpan<byte> bytes, bool isForHosts)
     {
         if (bytes.StartsWith("\0GITCRYPT\0"u8))
             return new(null, "git-crypt has encrypted it.", "Run `git-crypt unlock`.");
@@ -14,6 +15,8 @@ internal static class EncryptedFile
             bytes = bytes[Encoding.UTF8.Preamble.Length..];
         if (!bytes.TrimStart(" \t\r\n"u8).StartsWith("$ANSIBLE_VAULT;"u8))
             return null;
+        if (!isForHosts)
+            return new(null, "Ansible Vault has encrypted it.", "Remove its secrets, and decrypt it.");
         return new(
             null,
             "Ansible Vault has encrypted it, and the bundle can have neither its secrets nor its ciphertext.",

@@ -136,7 +136,8 @@ internal static partial class InventoryInput
                     return new FileResult(null, $"It is spelled {onDisk}, and the case counts on Linux.");
                 var kind = ReadBudget.FindKind(path, directory);
                 var bytes = budget.Read(path, kind, limit => InputFile.ReadUpTo(path, limit, isLinkChecked: true));
-                return EncryptedFile.Refuse(bytes) ?? new FileResult(TextFile.ToSource(path, bytes));
+                return EncryptedFile.Refuse(bytes, isForHosts: directory is not null)
+                    ?? new FileResult(TextFile.ToSource(path, bytes));
             }
             catch (InputException e)
             {

@@ -29,6 +29,7 @@ public sealed class ProgramSettingTests
     [InlineData("Service: { PrivateTmp: disconnected, RestartMode: direct, StandardOutput: syslog }")]
     [InlineData("Service: { UMask: 0027, MemoryHigh: 1G 512M, EnvironmentFile: -/etc/default/consul }")]
     [InlineData("Service: { Type: notify, TimeoutStartSec: infinity }")]
+    [InlineData("Service: { Type: notify, TimeoutStartSec: 0min }")]
     [InlineData("Unit: { OnFailure: 'mail@%n' }")]
     public void accepts_deprecated_new_and_unknown_directives(string setting) =>
         Assert.Empty(Compile($"systemd: {{ {setting} }}").Findings);

@@ -107,7 +107,7 @@ public sealed class ServiceLoopTests
     [InlineData("b: { loop: ['${vars.url}'], tags: ['${item}'] }", "because the service has no `port`.")]
     [InlineData("b: { loop: [{ p: '${port}' }], port: '${item.p}' }", "refer to each other in a circle")]
     [InlineData("b: { loop: [{ n: a, id: a }, { id: c }], id: '${item.id}', name: '${item.n}' }", "`{ id: c }` lacks")]
-    [InlineData("b: { loop: [{ a: null }], tags: ['x${item.a}'] }", "lacks that key")]
+    [InlineData("b: { loop: [{ a: null }], tags: ['x${item.a}'] }", "is null in the item")]
     [InlineData("b: { loop: [{ a: x }, {}], id: 'b${vars.a}' }", "lacks that key")]
     [InlineData("b: { loop: [{ a: x }, {}], id: '${item.a}', check: { args: [ls, '${item.a}'] } }", "lacks that key")]
     [InlineData("b: { loop: [{ address: 10.0.5.5 }], address: 10.0.5.6 }", "unused-item-key: An item's `address`")]

@@ -37,7 +37,9 @@ internal sealed class OverrideBreaksAgent : LintRule
     public static bool HasStartTimeout(Agent agent)
     {
         var service = agent.Systemd.Map("Service");
-        return (service["TimeoutStartSec"] ?? service["TimeoutSec"])?.ToString() is not ("infinity" or "0" or "0s");
+        return (service["TimeoutStartSec"] ?? service["TimeoutSec"]) is not ScalarValue { Text: [_, ..] } time
+            || time.Kind == ScalarKind.Null
+            || time.Text.AsSpan().ContainsAnyInRange('1', '9');
     }
 
     private static string DescribeWait(Agent agent) =>

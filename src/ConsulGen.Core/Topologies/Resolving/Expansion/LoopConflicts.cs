@@ -46,7 +46,10 @@ internal static class LoopConflicts
 
         void Report(Value first, Value second, string what, string key)
         {
-            var example = (second is MapValue map ? map.Find(key) ?? map.Entries.FirstOrDefault() : null)?.Key;
+            var own = (second as MapValue)?.Entries.Where(entry => entry.Value is ScalarValue) ?? [];
+            var example = own.OrderBy(entry => ValueComparison.AreEqual(entry.Value, (first as MapValue)?[entry.Key]))
+                .ThenBy(entry => entry.Key != key)
+                .FirstOrDefault()?.Key;
             var placeholder = example is null ? "${item}" : $"${{item.{example.Truncate()}}}";
             findings.Add(
                 Rule,

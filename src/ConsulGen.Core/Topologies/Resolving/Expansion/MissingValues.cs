@@ -130,6 +130,8 @@ internal static class MissingValues
             return ("the service has no `port`", "Set `port` to a number, or to a variable.");
         if (service.Item is not { } item)
             return ("the service has no `loop`", "Add a list, such as `loop: [a, b]`.");
+        if (service.FindInItem(name) is ScalarValue { Kind: ScalarKind.Null })
+            return ($"it is null in the item {ServiceScope.DescribeItem(item)}", "For no text, write `\"\"` there.");
         return (
             $"the item {ServiceScope.DescribeItem(item)} lacks that key",
             ItemKeys.Suggest(name, item)
