@@ -26,7 +26,9 @@ internal sealed record SetupService(string IsRunning, string Report) : ITemplate
     public static SetupService ForUnit(string name)
     {
         var unit = Shell.Word(name);
-        return new($"systemctl is-active --quiet {unit}", $"systemctl status --no-pager --full {unit} || true");
+        // While a unit waits for its restart, its status has no lines of the log.
+        var report = $"systemctl status --no-pager -n 0 {unit} || journalctl --no-pager -n 20 -u {unit}";
+        return new($"systemctl is-active --quiet {unit}", report);
     }
 
     public static SetupService ForAgent(Agent agent)
@@ -42,9 +44,11 @@ internal sealed record SetupService(string IsRunning, string Report) : ITemplate
         };
         var port = InstallConf.GetLastPort(agent, HttpApi.FromAgent(agent));
         var mayWait = agent.Tls.GetsCertificate;
+        // In the chroot of an image, systemctl ignores the start and the question, and succeeds.
+        var isOffline = agent.Install.Systemd ? "[ ! -d /run/systemd/system ] || " : "";
         return service with
         {
-            IsListening = $"ss -Hltnp 'sport = :{port}' | grep -q \"pid=$({pid}),\"",
+            IsListening = isOffline + $"ss -Hltnp 'sport = :{port}' | grep -q \"pid=$({pid}),\"",
             MayWait = mayWait,
             Timeout = mayWait
                 ? "The agent runs, and waits until a server gives it its certificate."

@@ -31,8 +31,8 @@ runuser -u consul -g consul -- test -w /data/consul/log || { echo 'The agent can
 systemctl enable --quiet --now consul-client.service
 for second in $(seq 120); do
     sleep 1
-    systemctl is-active --quiet consul-client.service || { systemctl status --no-pager --full consul-client.service || true; exit 1; } >&2
-    if ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul-client.service),"; then break; fi
+    systemctl is-active --quiet consul-client.service || { systemctl status --no-pager -n 0 consul-client.service || journalctl --no-pager -n 20 -u consul-client.service; exit 1; } >&2
+    if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul-client.service),"; then break; fi
     [ "$second" != 120 ] || { echo 'The agent runs, but does not listen on port 8500. Read its log.' >&2; exit 1; }
 done
 touch $record.started

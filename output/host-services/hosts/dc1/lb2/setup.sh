@@ -40,5 +40,5 @@ nginx -T 2>/dev/null | grep -qxF '# configuration file /etc/nginx/stream.d/consu
     { echo 'nginx does not read our file. Add "include /etc/nginx/stream.d/*.conf;" in the stream block of nginx.conf.' >&2; exit 1; }
 systemctl enable --quiet --now consul-keepalived.service consul-lb-firewall.service consul-lb-firewall-watch.service nginx.service
 sleep 1
-systemctl is-active --quiet nginx.service || { systemctl status --no-pager --full nginx.service || true; exit 1; } >&2
+systemctl is-active --quiet nginx.service || { systemctl status --no-pager -n 0 nginx.service || journalctl --no-pager -n 20 -u nginx.service; exit 1; } >&2
 touch $record.started

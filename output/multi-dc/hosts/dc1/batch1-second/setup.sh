@@ -32,8 +32,8 @@ runuser -u consul -g consul -- test -w /opt/consul-second || { echo 'The agent c
 systemctl enable --quiet --now consul-second.service
 for second in $(seq 120); do
     sleep 1
-    systemctl is-active --quiet consul-second.service || { systemctl status --no-pager --full consul-second.service || true; exit 1; } >&2
-    if ss -Hltnp 'sport = :18500' | grep -q "pid=$(systemctl show -p MainPID --value consul-second.service),"; then break; fi
+    systemctl is-active --quiet consul-second.service || { systemctl status --no-pager -n 0 consul-second.service || journalctl --no-pager -n 20 -u consul-second.service; exit 1; } >&2
+    if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :18500' | grep -q "pid=$(systemctl show -p MainPID --value consul-second.service),"; then break; fi
     [ "$second" != 120 ] || { echo 'The agent runs, but does not listen on port 18500. Read its log.' >&2; exit 1; }
 done
 touch $record.started

@@ -32,8 +32,8 @@ runuser -u consul -g consul -- test -r /data/consul/server2/config || { echo 'Th
 systemctl enable --quiet --now consul-server2.service
 for second in $(seq 120); do
     sleep 1
-    systemctl is-active --quiet consul-server2.service || { systemctl status --no-pager --full consul-server2.service || true; exit 1; } >&2
-    if ss -Hltnp 'sport = :28500' | grep -q "pid=$(systemctl show -p MainPID --value consul-server2.service),"; then break; fi
+    systemctl is-active --quiet consul-server2.service || { systemctl status --no-pager -n 0 consul-server2.service || journalctl --no-pager -n 20 -u consul-server2.service; exit 1; } >&2
+    if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :28500' | grep -q "pid=$(systemctl show -p MainPID --value consul-server2.service),"; then break; fi
     [ "$second" != 120 ] || { echo 'The agent runs, but does not listen on port 28500. Read its log.' >&2; exit 1; }
 done
 touch $record.started

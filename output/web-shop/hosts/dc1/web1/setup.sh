@@ -39,8 +39,8 @@ fi
 systemctl enable --quiet --now unbound.service consul.service
 for second in $(seq 120); do
     sleep 1
-    systemctl is-active --quiet consul.service || { systemctl status --no-pager --full consul.service || true; exit 1; } >&2
-    if ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul.service),"; then break; fi
+    systemctl is-active --quiet consul.service || { systemctl status --no-pager -n 0 consul.service || journalctl --no-pager -n 20 -u consul.service; exit 1; } >&2
+    if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul.service),"; then break; fi
     [ "$second" != 120 ] || { echo 'The agent runs, but does not listen on port 8500. Read its log.' >&2; exit 1; }
 done
 touch $record.started
