@@ -108,6 +108,7 @@ public static class RuleCatalog
         new FileUnreadableByAgent(),
         new FirewallBlocksListener(),
         new FirewallBlocksUi(),
+        new FirewallMayBlockPrometheus(),
         new FirewallWithoutAddress(),
         new FirewallWithoutNetworks(),
         new FirewallWithoutPrometheus(),
