@@ -805,7 +805,8 @@ definitions:
     type: [boolean, object, "null"]
     properties:
       every:
-        description: Time between two snapshots, at least one minute.
+        description: >-
+          Time between two snapshots, at least one minute. For a time of day, replace the template backup.timer.
         type: [string, "null"]
         pattern: "^([1-9][0-9]{0,4}[mh])+$"
         x-expected: whole minutes or hours, such as "30m" or "1h"
@@ -1033,6 +1034,7 @@ definitions:
   file:
     description: >-
       Your own file on a host. Its template can use the names of placeholders, such as {{ address }} and {{ vars.x }}.
+      A change of it reloads no program.
     type: [object, "null"]
     properties:
       template:
@@ -2530,8 +2532,9 @@ definitions:
         examples: [/etc/consul.d/tls/agent-key.pem]
       certificates:
         description: >-
-          generated: `consulgen secrets` creates the CA and certificates. external: another program, such as Vault's
-          agent, keeps the three files on the hosts, and nothing creates or replaces them.
+          generated: `consulgen secrets` creates the CA and certificates, or takes your own CA from `--from DIR`.
+          external: another program, such as Vault's agent, keeps the three files on the hosts, and nothing creates or
+          replaces them.
         type: [string, "null"]
         pattern: "^(generated|external)$"
         x-expected: one of generated, external

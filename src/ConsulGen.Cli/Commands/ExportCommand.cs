@@ -94,6 +94,11 @@ internal static class ExportCommand
                 $"warning: {result.Status.FirstToExpire} expires on {result.Status.FirstExpiry:yyyy-MM-dd}. Renew it "
                     + $"with `{arguments.FormatCommand("secrets")}`, and export again."
             );
+        if (result.Status.Rotations.Any(rotation => rotation.Reference == SecretReference.GossipKey))
+            context.Note(
+                "The gossip key is new. Running agents accept these files only after this has installed it: "
+                    + FormatApply(arguments, options)
+            );
         if (!isCompared)
             context.Note(
                 $"{options.Bundles} has no bundle of {topology.Name}, so nobody may have reviewed these files. If the "

@@ -297,7 +297,7 @@ internal static class SecretsCommand
                 "The old token still works. When everything uses the new one, run this and deploy again to delete it:",
             SecretFiles.StateKey => "The next deployment signs its state with the new key. After that, run:",
             SecretFiles.Values => "When every host has the new value, run:",
-            _ =>
-                "The old certificate stays valid, unless you rotate the CA too. After the deployment, run:",
+            _ => $"The old certificate of {rotation.Name} stays valid, unless you rotate the CA too. After the "
+                + "deployment, run:",
         };
 }

@@ -27,6 +27,18 @@ public sealed class SecretsRotationTests : SecretsFixture
     public static TheoryData<string> KindsOfFiles => [.. Kinds];
 
     [Fact]
+    public void an_export_says_that_a_new_gossip_key_needs_apply()
+    {
+        Succeed(Secured, "--new-cluster");
+        Assert.DoesNotContain("gossip key", Export(), StringComparison.Ordinal);
+
+        Succeed(Secured, "--rotate", "gossip.key");
+        Assert.Matches("The gossip key is new.*consulgen apply", Export());
+
+        string Export() => Tool.Run("export", Scratch["prod.yml"], "--secrets", Keys, "-o", Scratch["export"]).Error;
+    }
+
+    [Fact]
     public void a_dropped_management_token_is_retired()
     {
         Succeed(Secured, "--new-cluster");

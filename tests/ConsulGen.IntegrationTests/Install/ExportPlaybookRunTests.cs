@@ -188,7 +188,7 @@ public sealed class ExportPlaybookRunTests : IDisposable
     [ConditionalFact(Needs.LinuxHost, Playbook)]
     public void an_export_of_one_host_leaves_the_others_refused()
     {
-        Build(Inventory + "agent: { client_addr: 0.0.0.0 }\ndeploy: { hosts: external, api: 'http://10.0.0.1:8500' }");
+        Build(Inventory + "agent: { log_level: warn }\ndeploy: { hosts: external, api: 'http://127.0.0.1:8500' }");
         Directory.Delete(_directory["export/web1"], recursive: true);
         Assert.Contains(" --limit web1 ", Export("web1"));
 

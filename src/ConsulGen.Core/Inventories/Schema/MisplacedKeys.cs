@@ -68,6 +68,12 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             "Use Consul's name of a port, such as `dns` or `https`, or `proxies` for the mesh. These rules neither open "
                 + "nor close other ports, so leave those to your own firewall."
         ),
+        (
+            "every",
+            "at time schedule cron calendar on_calendar",
+            "Backups run at intervals of `every`. For a time of day, print `consulgen template backup.timer`, give it "
+                + "an `OnCalendar=`, and name your copy in `templates`."
+        ),
         ("agent", "pool", "Only `servers`, `clients` and their groups can be a pool."),
         (
             "config_dir",
