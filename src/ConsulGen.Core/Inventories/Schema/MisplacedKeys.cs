@@ -65,8 +65,8 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         (
             "proxies",
             "*",
-            "Use Consul's name of a port, such as `dns` or `https`, or `proxies` for the mesh. These rules neither open "
-                + "nor close other ports, so leave those to your own firewall."
+            "Use Consul's name of a port, such as `dns` or `https`, or `proxies` for the mesh. These rules neither "
+                + "open nor close other ports, so leave those to your own firewall."
         ),
         (
             "every",
@@ -152,8 +152,8 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
         if (mappingKey == "ui" && SuggestUiPlace(key) is { } place)
             return place;
         if (mappingKey == "listeners" && KeySynonyms.Suggest(written, schema.Properties.Keys) is null)
-            return "List Consul's own ports below `servers` or `clients`, as in `servers: [https]`. To balance your own "
-                + "service, write its nginx configuration as one of your `files`.";
+            return "List Consul's own ports below `servers` or `clients`, as in `servers: [https]`. To balance your "
+                + "own service, write its nginx configuration as one of your `files`.";
         if (key != written && Allows(key))
             return $"Did you mean `{key}`?";
         if (Allows(key + "_file"))
