@@ -186,9 +186,14 @@ internal static class ExportCommand
     {
         var playbook = LocalPath.Join(options.Output, ExportPlaybook.FileName);
         var hosts = LocalPath.Join(options.Output, ExportPlaybook.InventoryName);
-        return secrets.Topology.Deploy.HasExternalHosts
-            ? $"Next, install them: {Shell.Line(["ansible-playbook", "-i", hosts, "-u", "root", .. limit, playbook])}"
-            : $"Only your own tools need these files. To deploy, run: {FormatApply(secrets, options)}";
+        // Only the team's own inventory has its users, ports and bastions.
+        var own = secrets.Topology.Deploy.Ansible;
+        var login = own is null ? ["-i", hosts, "-u", "root"] : AnsibleSources.ListArguments(own);
+        var install = Shell.Line(["ansible-playbook", .. login, .. limit, playbook]);
+        if (secrets.Topology.Deploy.HasExternalHosts)
+            return $"Next, install them: {install}";
+        var tools = own is null ? "" : $", as in `{install}`";
+        return $"Only your own tools need these files{tools}. To deploy, run: {FormatApply(secrets, options)}";
     }
 
     /// <exception cref="InputException">A name is unknown, or its host has no directory in the bundle.</exception>

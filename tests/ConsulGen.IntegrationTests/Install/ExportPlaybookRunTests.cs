@@ -196,6 +196,17 @@ public sealed class ExportPlaybookRunTests : IDisposable
         Assert.Equal(0, Play(Playbook, "--limit", "web1").ExitCode);
     }
 
+    [ConditionalFact(Needs.LinuxHost, Playbook)]
+    public void the_next_step_uses_the_teams_own_ansible_inventory()
+    {
+        var own = _directory.Write("own.ini", "web1 ansible_port=2222\n");
+        Build(Inventory + "deploy: { hosts: external, api: 'http://127.0.0.1:8500', ansible_inventory: own.ini }");
+        Directory.Delete(_directory["export"], recursive: true);
+
+        Assert.Contains($"ansible-playbook -i {own} {_directory["export/install.yml"]}", Export());
+        Assert.Contains("as `export` prints it", File.ReadAllText(_directory["output/prod/README.md"]));
+    }
+
     private void AssertRefused(ProgramResult ran, string error)
     {
         Assert.Contains(error, ran.Out);

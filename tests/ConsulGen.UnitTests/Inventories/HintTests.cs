@@ -34,6 +34,13 @@ public sealed class HintTests
     [InlineData("consul: { download_url: x }", "`--mirror URL`", "consul: { install: local }")]
     [InlineData("consul: { install: package }", "`external` for a package", "consul: { install: external }")]
     [InlineData("tls: { auto_encrypt: true }", "`tls: { clients: auto_encrypt }`", "tls: { clients: auto_encrypt }")]
+    [InlineData("tls: { validity: 90d }", "last a year", "tls: true")]
+    [InlineData(
+        "agent: { client_addr: 0.0.0.0 }\nprometheus: { scrape_agents: true, alertmanagers: [], "
+            + "alerts: { rules: { ConsulSlowCommit: { threshold: 250 } } } }",
+        "`consulgen template alerts.yml`",
+        ""
+    )]
     [InlineData("backup: { at: '02:00' }", "`consulgen template backup.timer`", "backup: true")]
     [InlineData("backup: { retain: 3 }", "Did you mean `keep`?", "backup: { keep: 3 }")]
     [InlineData("consul_log_level: WARN", "`log_level`, and move it below `agent`", "agent: { log_level: WARN }")]

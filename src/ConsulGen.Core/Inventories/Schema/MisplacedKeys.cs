@@ -106,6 +106,12 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             "rules rule",
             "Write the rules as a policy in `acl.policies`. Then list its name in `policies` of a token, role or app."
         ),
+        (
+            "certificates",
+            "validity lifetime days ttl",
+            "Generated certificates last a year. For another lifetime, issue them yourself: `certificates: external`."
+        ),
+        ("for", "threshold", "To change a query, print `consulgen template alerts.yml`, and name it in `templates`."),
         ("certificates", "auto_encrypt", "Write `tls: { clients: auto_encrypt }`."),
         (
             "agent_recovery",
