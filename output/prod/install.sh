@@ -767,7 +767,7 @@ repair_agent_data() {
 # Globals read: conf (install.conf), root (the path prefix of an image), binary, has_service_manager, node,
 #   service_manager, subcommand, version
 
-# PROGRAM OLDEST_VERSION OPTION_FOR_ITS_VERSION. The table in docs/deploy/hosts.md has the reasons.
+# PROGRAM OLDEST_VERSION OPTION_FOR_ITS_VERSION. The table in docs/reference/hosts.md has the reasons.
 readonly OLDEST_VERSIONS='firewall-cmd 0.9 --version
 haproxy 2.2 -v
 nginx 1.15.7 -v

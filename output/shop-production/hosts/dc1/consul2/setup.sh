@@ -38,9 +38,10 @@ chmod go+rx /etc/consul.d/tls # A copy with a strict umask closes new directorie
 runuser -u consul -g consul -- test -w /opt/consul || { echo 'The agent cannot write to /opt/consul. Mount its disk, or give it to consul.' >&2; exit 1; }
 
 systemctl enable --quiet --now consul-backup.timer consul-bind-address.socket consul.service
-for _ in $(seq 20); do # until the agent listens. It may first wait for its certificate.
+for second in $(seq 120); do
     sleep 1
-    systemctl is-active --quiet consul.service || { systemctl status --no-pager --full consul.service || true; exit 1; } >&2
-    if ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul.service),"; then break; fi
+    systemctl is-active --quiet consul.service || { systemctl status --no-pager -n 0 consul.service || journalctl --no-pager -n 20 -u consul.service; exit 1; } >&2
+    if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul.service),"; then break; fi
+    [ "$second" != 120 ] || { echo 'The agent runs, but does not listen on port 8500. Read its log.' >&2; exit 1; }
 done
 touch $record.started
