@@ -12,7 +12,10 @@ public sealed class AnsibleStyleTests : IDisposable
     [Fact]
     public Task the_example_gives_each_host_its_own_instances()
     {
-        var built = Tool.Run("build", Example, "-o", _scratch.Path, "--fail-on", "warning");
+        // In a repository, an inventory with a list of hosts needs Git.
+        foreach (var name in (string[])["prod.yml", "hosts.json"])
+            _scratch.Write($"example/{name}", File.ReadAllText(Repository.PathOf($"inventories/beacons/{name}")));
+        var built = Tool.Run("build", _scratch["example/prod.yml"], "-o", _scratch.Path, "--fail-on", "warning");
         Assert.True(built.ExitCode == 0, built.Out);
         var files =
             from path in Directory.GetFiles(_scratch["beacons"], "service-*", SearchOption.AllDirectories)
