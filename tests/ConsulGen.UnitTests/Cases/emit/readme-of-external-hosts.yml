@@ -1,6 +1,6 @@
 # snapshot: README.md
 consul: { version: 1.21.4 }
-deploy: { hosts: external, api: "https://10.0.0.1:8501" }
+deploy: { hosts: external, api: "https://10.0.0.1:8501", ansible_inventory: hosts.ini }
 tls: { https: true }
 acl: { api_tokens: { colleagues: { policies: [builtin/global-read-only] } } }
 ui: true
