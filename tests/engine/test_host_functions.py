@@ -23,7 +23,7 @@ def run_bash(script: str, text: str = "") -> str:
 class OldestVersions(unittest.TestCase):
     def test_the_guide_has_the_same_table(self) -> None:
         rows = run_bash('source ./requirements.sh; echo "$OLDEST_VERSIONS"').splitlines()
-        guide = (PARTS.parents[2] / "docs/deploy/hosts.md").read_text()
+        guide = (PARTS.parents[2] / "docs/reference/hosts.md").read_text()
         listed = re.findall(r"^\| \w+ \(`(\S+)`\)[^|]*\| ([\d.]+) \|", guide, re.MULTILINE)
         self.assertEqual(listed, [tuple(row.split()[:2]) for row in rows])
 
