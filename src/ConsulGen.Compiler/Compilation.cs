@@ -46,6 +46,9 @@ public closed record Compilation
 
     internal SecretFinder? Secrets { get; init; }
 
+    /// <summary>The texts that it has read from files that Git ignores or encrypts.</summary>
+    internal ImmutableArray<string> ProtectedTexts { get; init; } = [];
+
     internal ParsedFiles Parsed { get; }
 
     /// <inheritdoc cref="ParsedFiles.IsInAnchor"/>

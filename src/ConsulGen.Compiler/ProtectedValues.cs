@@ -1,3 +1,4 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -21,7 +22,7 @@ internal static partial class ProtectedValues
         var lists = document.HostLists.Select(list => list.Location).ToHashSet();
         foreach (var (file, name) in files.Names.Where(file => !lists.Contains(file.Key.Location)))
             if (origins.FindProtection(file.Location) is { } protection)
-                values.Add(FromFile(file, name, protection, isInventory: document.Bases.Contains(file)));
+                values.Add(FromFile(file, name, protection, document.Trees.GetValueOrDefault(file)));
 
         // A single file that Git ignores is only a trial, so most inventories work where Git isn't installed.
         if (input.Sources is [var only] && !origins.MayHaveFilter(only.Location))
@@ -31,12 +32,12 @@ internal static partial class ProtectedValues
         if (own.Values.All(protection => protection?.Kind == ProtectionKind.Ignored))
             return [.. values];
         foreach (var (file, protection) in own)
-            if (protection is not null && document.Trees.GetValueOrDefault(file)?.Entries is [var first, ..])
-                values.Add(FromFile(file, first.Key.Span, protection, isInventory: true));
+            if (protection is not null && document.Trees.GetValueOrDefault(file) is { Entries: [var first, ..] } tree)
+                values.Add(FromFile(file, first.Key.Span, protection, tree));
         return [.. values];
     }
 
-    /// <summary>Marks the own files that have one of the values, so that plans hide their text.</summary>
+    /// <summary>Marks the custom files that have one of the values, so that plans hide their text.</summary>
     public static Topology MarkFiles(Topology topology, ImmutableArray<ProtectedValue> values)
     {
         if (values.IsEmpty)
@@ -51,6 +52,7 @@ internal static partial class ProtectedValues
         return topology.With(files);
     }
 
+    /// <summary>Whether a custom file has the value as its source, or its template reads it.</summary>
     public static bool Reaches(ProtectedValue value, ExpandedFile own) =>
         IsSourceOf(value, own.File) || value.IsReadBy(own.Template);
 
@@ -59,8 +61,8 @@ internal static partial class ProtectedValues
         && !file.IsInline
         && ReferencedFiles.Resolve(file.Source.Text, file.Source.Span) == location;
 
-    /// <param name="isInventory">Whether it has settings, which can reach each file in any form.</param>
-    private static ProtectedValue FromFile(SourceText file, SourceSpan name, Protection protection, bool isInventory)
+    /// <param name="settings">Null unless it is a part of the inventory, which can reach each file in any form.</param>
+    private static ProtectedValue FromFile(SourceText file, SourceSpan name, Protection protection, YamlNode? settings)
     {
         var help = protection.Kind == ProtectionKind.Ignored
             ? "If it has a secret, put it on the host with your own tools. Otherwise, add it with `git add --force`, "
@@ -72,9 +74,18 @@ internal static partial class ProtectedValues
         return new(protection, SecretInBundle.Rule, name, $"{protection.Describe(file.Path)}, but its content", help)
         {
             Location = file.Location,
-            Traces = isInventory ? [] : [.. texts.Select(ProtectedValue.FindTrace).Where(trace => trace != "")],
+            Texts = [.. settings is null ? texts : ListScalars(settings)],
+            Traces = settings is null ? [.. texts.Select(ProtectedValue.FindTrace).Where(trace => trace != "")] : [],
         };
     }
+
+    private static IEnumerable<string> ListScalars(YamlNode node) =>
+        node switch
+        {
+            YamlMapping map => map.Entries.SelectMany(entry => ListScalars(entry.Value)),
+            YamlSequence list => list.Items.SelectMany(ListScalars),
+            YamlScalar scalar => [scalar.Text],
+        };
 
     [GeneratedRegex(@"\{\{[^{}]{0,500}\}\}|\{%[^{}]{0,500}%\}")]
     private static partial Regex LiquidTag();

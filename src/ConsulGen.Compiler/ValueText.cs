@@ -1,3 +1,4 @@
+using System.Buffers;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
@@ -7,6 +8,19 @@ namespace ConsulGen.Compiler;
 /// <summary>Formats values on one line or as JSON, without secrets.</summary>
 public sealed partial class ValueText(params ImmutableArray<Compilation> compilations)
 {
+    /// <summary>Shorter lines of a protected file are no secret, and would hide many other values.</summary>
+    private const int MinProtectedLength = 4;
+
+    private readonly SearchValues<string> _protectedLines = SearchValues.Create(
+        [
+            .. from text in compilations.SelectMany(c => c.ProtectedTexts)
+            from line in text.Split('\n', StringSplitOptions.TrimEntries)
+            where line.Length >= MinProtectedLength && line is not ("true" or "false" or "null")
+            select line,
+        ],
+        StringComparison.Ordinal
+    );
+
     /// <summary>Writes a value for a report, without secrets and control characters.</summary>
     public string Format(Value value) => SafeText.Sanitize(Write(value));
 
@@ -49,6 +63,8 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
     public string FormatFileLine(string line)
     {
         var end = SecretSearch.Find(line, Doubt.IsSecret).FirstOrDefault()?.Index ?? line.Length;
+        if (line.AsSpan().IndexOfAny(_protectedLines) is >= 0 and var start)
+            end = Math.Min(end, start);
 
         // Most formats double a backslash, so also look for the words with that escape undone.
         var wordsOfLine = ListWords(line).Union(ListWords(line.Replace(@"\\", @"\", StringComparison.Ordinal)));
@@ -88,7 +104,9 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
 
     private static List<string> ListWords(string text) => [.. WordSeparator().Split(text).Where(word => word != "")];
 
-    private bool IsHidden(Value value) => compilations.Any(c => c.SecretSpans.Contains(value.Span));
+    private bool IsHidden(Value value) =>
+        compilations.Any(c => c.SecretSpans.Contains(value.Span))
+        || (value is ScalarValue scalar && scalar.Spelling.AsSpan().ContainsAny(_protectedLines));
 
     private string Write(Value value) =>
         IsHidden(value)

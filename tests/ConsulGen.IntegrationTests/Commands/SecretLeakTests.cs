@@ -209,6 +209,34 @@ public sealed class SecretLeakTests : SecretsFixture
         }
     }
 
+    [ConditionalTheory("git")]
+    [InlineData("kv: { shop/motto: { file: private.yml } }", "motto VALUE", "~ key shop/motto")]
+    [InlineData("extends: private.yml", "agent: { node_meta: { a: VALUE } }", "(hidden)")]
+    [InlineData("extends: private.yml\nagent: { node_meta: { a: 'x-${vars.v}' } }", "vars: { v: VALUE }", "(hidden)")]
+    [InlineData("templates: { consul.service: private.yml }", "UNIT# VALUE", "(hidden)")]
+    public void a_plan_shows_no_text_of_another_file_that_git_encrypts(string keys, string text, string shown)
+    {
+        Git("init", "-q");
+        Scratch.Write(".gitattributes", "private.yml filter=git-crypt\noutput/** filter=git-crypt\n");
+        Scratch.Write("prod.yml", Secured + keys);
+        WriteValue("zebra-before");
+        Git("add", ".");
+        Git("-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "-qm", "first");
+        WriteValue("zebra-after");
+
+        var plan = Tool.Run("plan", Scratch["prod.yml"], "--base", "HEAD", "-o", Scratch["output"]).Out;
+
+        Says(shown, plan);
+        Assert.DoesNotContain("zebra", plan, StringComparison.Ordinal);
+
+        void WriteValue(string value)
+        {
+            var unit = Tool.Run("template", "consul.service").Out;
+            Scratch.Write("private.yml", text.Replace("VALUE", value).Replace("UNIT", unit) + "\n");
+            Assert.Equal(0, Build().ExitCode);
+        }
+    }
+
     [ConditionalFact("git")]
     public void a_filter_of_liquid_does_not_hide_a_protected_value()
     {

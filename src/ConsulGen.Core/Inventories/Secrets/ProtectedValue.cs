@@ -46,7 +46,7 @@ public sealed partial record ProtectedValue(
     /// <summary>The name of the variable. Null for a file.</summary>
     public string? Variable { get; init; }
 
-    /// <summary>The texts of the variable on all hosts. Empty for a file.</summary>
+    /// <summary>The texts that reports must hide: a variable's or inventory's values, or a file's content.</summary>
     public ImmutableArray<string> Texts { get; init; } = [];
 
     /// <summary>The list of hosts that has it, as a path from the current directory. Null for a file.</summary>
