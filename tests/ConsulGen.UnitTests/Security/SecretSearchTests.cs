@@ -38,6 +38,8 @@ public sealed class SecretSearchTests
     [InlineData("token: s3cr3t!")]
     [InlineData("RABBITMQ_ERLANG_COOKIE=SWQOKXDSQZLRPCLNMEQG")]
     [InlineData("RABBITMQ_ERLANG_COOKIE=Xk29fjQp1z")]
+    [InlineData("client_secret = kqzvhwpxrmtd")]
+    [InlineData("JWT_SECRET=XKQWVBZPLMRTNHD")]
     [InlineData($"Server=db;Password={Password};Timeout=5")]
     public void a_secret_is_found_once(string text) => Assert.Single(SecretSearch.Find(text));
 
@@ -79,6 +81,8 @@ public sealed class SecretSearchTests
     [InlineData("password = io.BytesIO()")]
     [InlineData("/* SPDX-License-Identifier: GPL-2.0-or-later */")]
     [InlineData("\"license\": \"BSD-3-Clause\"")]
+    [InlineData("token = healthchecks")]
+    [InlineData("secret = postgresqlmain")]
     [InlineData("encrypt_cipher = AES256GCMSHA384")]
     [InlineData($"token_audience = {Token}")]
     public void an_ordinary_line_has_no_secret(string text) => Assert.Empty(SecretSearch.Find(text));

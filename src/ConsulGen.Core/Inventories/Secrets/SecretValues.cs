@@ -76,7 +76,7 @@ public static partial class SecretValues
             return false;
         var hasOneCase = !value.Any(char.IsAsciiLetterLower) || !value.Any(char.IsAsciiLetterUpper);
         var readable = AlphanumericRun().Matches(value).Sum(run =>
-            hasOneCase && Abbreviation().IsMatch(run.Value)
+            hasOneCase && Abbreviation().IsMatch(run.Value) && !RandomLetters().IsMatch(run.Value)
                 ? run.Length
                 : WordOrNumber().Matches(run.Value).Sum(piece => CountReadable(piece.Value))
         );
@@ -97,6 +97,15 @@ public static partial class SecretValues
     /// <summary>A part of a name such as <c>postgresql-15</c> or <c>AES256-GCM</c>.</summary>
     [GeneratedRegex(@"\A(?:[A-Za-z]{0,15}\d*|[a-z]\d\d?[a-z])\z")]
     private static partial Regex Abbreviation();
+
+    /// <summary>
+    /// A long run of letters with a sequence that words don't have, not even joined ones such as <c>healthchecks</c>.
+    /// </summary>
+    [GeneratedRegex(
+        @"\A(?=[a-z]{11}).*(?:[b-df-hj-np-tv-xz]{6}|[^aeiouysmcx]q|q[^ulas\d]|j[^aeiousd\d]|[^aeiouyn]x|[^aeiouytnz]z)",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
+    )]
+    private static partial Regex RandomLetters();
 
     [GeneratedRegex(@"[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+")]
     private static partial Regex WordOrNumber();
