@@ -1034,7 +1034,7 @@ definitions:
   file:
     description: >-
       Your own file on a host. Its template can use the names of placeholders, such as {{ address }} and {{ vars.x }}.
-      A change of it reloads no program.
+      Changing it reloads no service.
     type: [object, "null"]
     properties:
       template:

@@ -96,7 +96,7 @@ internal static class ExportCommand
             );
         if (result.Status.Rotations.Any(rotation => rotation.Reference == SecretReference.GossipKey))
             context.Note(
-                "The gossip key is new. Running agents accept these files only after this has installed it: "
+                "The gossip key is new, and running agents need it before these files. To install it, run: "
                     + FormatApply(arguments, options)
             );
         if (!isCompared)
@@ -119,7 +119,8 @@ internal static class ExportCommand
         string[] limit = outdated.Count > 0
             ? ["--limit", ExportPlaybook.FormatLimit([.. present], host => !others.Contains(export.DirectoryOf(host)))]
             : [];
-        context.Note(DescribeNextStep(arguments, options, limit));
+        foreach (var line in DescribeNextSteps(arguments, options, limit))
+            context.Note(line);
         return ExitCode.Ok;
 
         bool BelongsToOtherHost(string path) => others.Contains(path.Split('/')[0]);
@@ -182,7 +183,7 @@ internal static class ExportCommand
         secrets.FormatCommand("apply", options.Bundles == CommandOptions.DefaultOutput ? [] : ["-o", options.Bundles]);
 
     /// <summary>Leads to the way that the bundle's README shows.</summary>
-    private static string DescribeNextStep(SecretsArguments secrets, ExportOptions options, string[] limit)
+    private static string[] DescribeNextSteps(SecretsArguments secrets, ExportOptions options, string[] limit)
     {
         var playbook = LocalPath.Join(options.Output, ExportPlaybook.FileName);
         var hosts = LocalPath.Join(options.Output, ExportPlaybook.InventoryName);
@@ -191,9 +192,9 @@ internal static class ExportCommand
         var login = own is null ? ["-i", hosts, "-u", "root"] : AnsibleSources.ListArguments(own);
         var install = Shell.Line(["ansible-playbook", .. login, .. limit, playbook]);
         if (secrets.Topology.Deploy.HasExternalHosts)
-            return $"Next, install them: {install}";
-        var tools = own is null ? "" : $", as in `{install}`";
-        return $"Only your own tools need these files{tools}. To deploy, run: {FormatApply(secrets, options)}";
+            return [$"Next, install them: {install}"];
+        var next = $"Only your own tools need these files. To deploy, run: {FormatApply(secrets, options)}";
+        return own is null ? [next] : [next, $"To use the playbook instead, run: {install}"];
     }
 
     /// <exception cref="InputException">A name is unknown, or its host has no directory in the bundle.</exception>

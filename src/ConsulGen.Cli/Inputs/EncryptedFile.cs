@@ -16,7 +16,11 @@ internal static class EncryptedFile
         if (!bytes.TrimStart(" \t\r\n"u8).StartsWith("$ANSIBLE_VAULT;"u8))
             return null;
         if (!isForHosts)
-            return new(null, "Ansible Vault has encrypted it.", "Remove its secrets, and decrypt it.");
+            return new(
+                null,
+                "Ansible Vault has encrypted it, and ConsulGen reads only plain inventory files.",
+                "Move its secrets to another file, and run `ansible-vault decrypt` on it."
+            );
         return new(
             null,
             "Ansible Vault has encrypted it, and the bundle can have neither its secrets nor its ciphertext.",

@@ -204,7 +204,7 @@ public sealed class ExportPlaybookRunTests : IDisposable
         Directory.Delete(_directory["export"], recursive: true);
 
         Assert.Contains($"ansible-playbook -i {own} {_directory["export/install.yml"]}", Export());
-        Assert.Contains("as `export` prints it", File.ReadAllText(_directory["output/prod/README.md"]));
+        Assert.Contains("`-i` and your Ansible inventory", File.ReadAllText(_directory["output/prod/README.md"]));
     }
 
     private void AssertRefused(ProgramResult ran, string error)

@@ -25,6 +25,15 @@ public sealed class ProgramSettingTests
         AssertOneFinding($"systemd: {{ {setting} }}", "invalid-directive", $"Did you mean `{meant}`?");
 
     [Theory]
+    [InlineData("167h", false)]
+    [InlineData("168h", true)]
+    public void an_alert_can_wait_for_less_than_a_week(string duration, bool isRefused)
+    {
+        var alerts = $"alerts: {{ rules: {{ ConsulSlowCommit: {{ for: {duration} }} }} }}";
+        Assert.Equal(isRefused, Compile($"{Watched}{alerts} }}").HasErrors);
+    }
+
+    [Theory]
     [InlineData("Service: { MemoryLimit: 4G, CPUShares: 512, X-Team: a, FutureDirective: b }")]
     [InlineData("Service: { PrivateTmp: disconnected, RestartMode: direct, StandardOutput: syslog }")]
     [InlineData("Service: { UMask: 0027, MemoryHigh: 1G 512M, EnvironmentFile: -/etc/default/consul }")]

@@ -45,10 +45,10 @@ internal sealed record SetupService(string IsRunning, string Report) : ITemplate
         var port = InstallConf.GetLastPort(agent, HttpApi.FromAgent(agent));
         var mayWait = agent.Tls.GetsCertificate;
         // In the chroot of an image, systemctl ignores the start and the question, and succeeds.
-        var isOffline = agent.Install.Systemd ? "[ ! -d /run/systemd/system ] || " : "";
+        var offlineTest = agent.Install.Systemd ? "[ ! -d /run/systemd/system ] || " : "";
         return service with
         {
-            IsListening = isOffline + $"ss -Hltnp 'sport = :{port}' | grep -q \"pid=$({pid}),\"",
+            IsListening = offlineTest + $"ss -Hltnp 'sport = :{port}' | grep -q \"pid=$({pid}),\"",
             MayWait = mayWait,
             Timeout = mayWait
                 ? "The agent runs, and waits until a server gives it its certificate."

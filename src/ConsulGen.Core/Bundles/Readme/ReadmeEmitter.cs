@@ -129,7 +129,7 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
     /// <summary>Whether <c>consulgen apply</c> installs those hosts.</summary>
     public bool HasSshHosts { get; } = topology.SshHosts.Any();
 
-    /// <summary>Whether the team's own Ansible inventory says how to reach them.</summary>
+    /// <summary>Whether <c>deploy.ansible_inventory</c> says how to connect to the hosts.</summary>
     public bool HasAnsibleInventory => topology.Deploy.Ansible is not null;
 
     /// <summary>Null if a copy of <c>rootfs</c> can't start the hosts.</summary>

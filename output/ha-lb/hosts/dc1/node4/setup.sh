@@ -29,7 +29,7 @@ runuser -u consul -g consul -- test -w /data/consul/data || { echo 'The agent ca
 runuser -u consul -g consul -- test -w /data/consul/log || { echo 'The agent cannot write to /data/consul/log. Give it to consul.' >&2; exit 1; }
 
 systemctl enable --quiet --now consul-client.service
-for second in $(seq 120); do
+for second in $(seq 120); do # Wait until the agent listens, unless systemd isn't running, as in an image.
     sleep 1
     systemctl is-active --quiet consul-client.service || { systemctl status --no-pager -n 0 consul-client.service || journalctl --no-pager -n 20 -u consul-client.service; exit 1; } >&2
     if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul-client.service),"; then break; fi

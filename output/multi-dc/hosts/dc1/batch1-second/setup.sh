@@ -30,7 +30,7 @@ chmod go+rx /etc/consul-second.d/tls # A copy with a strict umask closes new dir
 runuser -u consul -g consul -- test -w /opt/consul-second || { echo 'The agent cannot write to /opt/consul-second. Mount its disk, or give it to consul.' >&2; exit 1; }
 
 systemctl enable --quiet --now consul-second.service
-for second in $(seq 120); do
+for second in $(seq 120); do # Wait until the agent listens, unless systemd isn't running, as in an image.
     sleep 1
     systemctl is-active --quiet consul-second.service || { systemctl status --no-pager -n 0 consul-second.service || journalctl --no-pager -n 20 -u consul-second.service; exit 1; } >&2
     if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :18500' | grep -q "pid=$(systemctl show -p MainPID --value consul-second.service),"; then break; fi

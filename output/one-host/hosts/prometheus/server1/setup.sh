@@ -30,7 +30,7 @@ runuser -u consul -g consul -- test -w /data/consul/server1/data || { echo 'The 
 runuser -u consul -g consul -- test -r /data/consul/server1/config || { echo 'The agent cannot read /data/consul/server1/config. Open it and its parents to consul.' >&2; exit 1; }
 
 systemctl enable --quiet --now consul-server1.service
-for second in $(seq 120); do
+for second in $(seq 120); do # Wait until the agent listens, unless systemd isn't running, as in an image.
     sleep 1
     systemctl is-active --quiet consul-server1.service || { systemctl status --no-pager -n 0 consul-server1.service || journalctl --no-pager -n 20 -u consul-server1.service; exit 1; } >&2
     if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul-server1.service),"; then break; fi

@@ -30,7 +30,7 @@ runuser -u consul -g consul -- test -w /data/consul/server2/data || { echo 'The 
 runuser -u consul -g consul -- test -r /data/consul/server2/config || { echo 'The agent cannot read /data/consul/server2/config. Open it and its parents to consul.' >&2; exit 1; }
 
 systemctl enable --quiet --now consul-server2.service
-for second in $(seq 120); do
+for second in $(seq 120); do # Wait until the agent listens, unless systemd isn't running, as in an image.
     sleep 1
     systemctl is-active --quiet consul-server2.service || { systemctl status --no-pager -n 0 consul-server2.service || journalctl --no-pager -n 20 -u consul-server2.service; exit 1; } >&2
     if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :28500' | grep -q "pid=$(systemctl show -p MainPID --value consul-server2.service),"; then break; fi

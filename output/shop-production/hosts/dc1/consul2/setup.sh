@@ -38,7 +38,7 @@ chmod go+rx /etc/consul.d/tls # A copy with a strict umask closes new directorie
 runuser -u consul -g consul -- test -w /opt/consul || { echo 'The agent cannot write to /opt/consul. Mount its disk, or give it to consul.' >&2; exit 1; }
 
 systemctl enable --quiet --now consul-backup.timer consul-bind-address.socket consul.service
-for second in $(seq 120); do
+for second in $(seq 120); do # Wait until the agent listens, unless systemd isn't running, as in an image.
     sleep 1
     systemctl is-active --quiet consul.service || { systemctl status --no-pager -n 0 consul.service || journalctl --no-pager -n 20 -u consul.service; exit 1; } >&2
     if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul.service),"; then break; fi

@@ -32,7 +32,7 @@ chmod go+rx /etc/consul-apps /etc/consul-apps/patroni /etc/consul.d/tls # A copy
 runuser -u consul -g consul -- test -w /opt/consul || { echo 'The agent cannot write to /opt/consul. Mount its disk, or give it to consul.' >&2; exit 1; }
 
 systemctl enable --quiet --now consul.service
-for second in $(seq 120); do
+for second in $(seq 120); do # Wait until the agent listens, unless systemd isn't running, as in an image.
     sleep 1
     systemctl is-active --quiet consul.service || { systemctl status --no-pager -n 0 consul.service || journalctl --no-pager -n 20 -u consul.service; exit 1; } >&2
     if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul.service),"; then break; fi

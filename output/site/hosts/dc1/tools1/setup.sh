@@ -39,7 +39,7 @@ nginx -t -q
 nginx -T 2>/dev/null | grep -qxF '# configuration file /etc/nginx/sites-enabled/zz-consul.conf:' ||
     { echo 'nginx does not read our file. Add "include /etc/nginx/sites-enabled/*.conf;" at the end of the http block of nginx.conf.' >&2; exit 1; }
 systemctl enable --quiet --now nginx.service consul.service
-for second in $(seq 120); do
+for second in $(seq 120); do # Wait until the agent listens, unless systemd isn't running, as in an image.
     sleep 1
     systemctl is-active --quiet consul.service || { systemctl status --no-pager -n 0 consul.service || journalctl --no-pager -n 20 -u consul.service; exit 1; } >&2
     if [ ! -d /run/systemd/system ] || ss -Hltnp 'sport = :8500' | grep -q "pid=$(systemctl show -p MainPID --value consul.service),"; then break; fi

@@ -33,7 +33,7 @@ if ! [ -e "/proc/$(supervisorctl pid consul)/exe" ]; then
     supervisorctl update consul
     supervisorctl start consul >/dev/null || true
 fi
-for second in $(seq 120); do
+for second in $(seq 120); do # Wait until the agent listens.
     sleep 1
     [ -e "/proc/$(supervisorctl pid consul)/exe" ] || { supervisorctl tail consul || true; supervisorctl status consul || true; exit 1; } >&2
     if ss -Hltnp 'sport = :8500' | grep -q "pid=$(supervisorctl pid consul),"; then break; fi
