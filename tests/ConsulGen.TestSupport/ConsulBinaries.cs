@@ -19,6 +19,12 @@ internal static class ConsulBinaries
             .Select(b => b.Path)
             .FirstOrDefault();
 
+    /// <summary>
+    /// A client of Consul 1.7 with ACLs can panic while it starts on a busy machine, whatever its files are: it asks
+    /// its list of servers before that exists (client.go).
+    /// </summary>
+    public static bool HasLostStartRace(string log) => log.Contains("monitorACLMode", StringComparison.Ordinal);
+
     private static IEnumerable<(string Version, string Path)> Find()
     {
         if (Environment.GetEnvironmentVariable("CONSUL_BIN") is { Length: > 0 } file && File.Exists(file))

@@ -99,8 +99,11 @@ internal sealed class LoopbackAgents(string version) : IDisposable
     public void WaitUntil(Func<bool> condition, Func<string> describe)
     {
         for (var clock = Stopwatch.StartNew(); !condition(); Thread.Sleep(500))
+        {
             if (clock.Elapsed > TimeSpan.FromMinutes(2))
                 Assert.Fail(describe() + string.Concat(_agents.Keys.Select(ReadEndOfLog)));
+            RestartAfterRace();
+        }
     }
 
     public void Dispose()
@@ -113,6 +116,14 @@ internal sealed class LoopbackAgents(string version) : IDisposable
 
         _http.Dispose();
         Directory.Dispose();
+    }
+
+    /// <summary>Does what the agent's unit would do. Any other end of an agent is left to the test.</summary>
+    private void RestartAfterRace()
+    {
+        foreach (var (name, agent) in _agents)
+            if (agent.Process.HasExited && ConsulBinaries.HasLostStartRace(File.ReadAllText(Directory[name + ".log"])))
+                agent.Process.Start();
     }
 
     private string ReadEndOfLog(string name) =>

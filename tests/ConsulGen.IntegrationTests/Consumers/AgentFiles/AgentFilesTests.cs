@@ -119,11 +119,10 @@ public sealed class AgentFilesTests : IDisposable
         }
     }
 
-    /// <summary>Consul 1.7.3 can crash in a race while it starts with ACLs. It then gets another try.</summary>
     private async Task<(JsonNode? Self, List<string> Settings, string Log)> Start(string version, string[] flags)
     {
         var result = await TryStart(version, flags);
-        return result.Log.Contains("monitorACLMode", StringComparison.Ordinal) ? await Start(version, flags) : result;
+        return ConsulBinaries.HasLostStartRace(result.Log) ? await Start(version, flags) : result;
     }
 
     /// <summary>Starts an agent, asks it, and kills it. It refuses all that <c>consul validate</c> does.</summary>
