@@ -45,7 +45,7 @@ internal static class InventoryKeyPage
 
         var path = key.Split('.');
         var places = Levels
-            .Select(l => (l.Name, Schema: SchemaNode.At([.. l.Path, .. path])))
+            .Select(l => (l.Name, Schema: Find([.. l.Path], path)))
             .Where(l => l.Schema?.Description is not null)
             .ToList();
         // Above the groups, `hosts_from` has only some of its keys.
@@ -68,6 +68,18 @@ internal static class InventoryKeyPage
         output.Write(example);
         output.WriteLine("```");
         return true;
+    }
+
+    /// <summary>The name of an item is optional: <c>files.source</c> is <c>files.NAME.source</c>.</summary>
+    private static SchemaNode? Find(string[] parent, string[] path)
+    {
+        if (path is not [var key, .. var rest])
+            return SchemaNode.At(parent);
+        var node = SchemaNode.At(parent);
+        var isKeyOfItem = !HasKey(node) && HasKey(node?.Named);
+        return (isKeyOfItem ? Find([.. parent, "NAME", key], rest) : null) ?? Find([.. parent, key], rest);
+
+        bool HasKey(SchemaNode? mapping) => mapping?.Keys.Any(child => child.Name == key) is true;
     }
 
     private static void WriteHead(string key, SchemaNode place, TextWriter output)

@@ -119,6 +119,14 @@ public class ExplainTests
         Assert.Empty(Inputs.Compile(example).Findings);
     }
 
+    [Theory]
+    [InlineData("files.source", "files.motd.source")]
+    [InlineData("prometheus.jobs.labels", "prometheus.jobs.web.labels")]
+    [InlineData("services.port", "services.web.port")]
+    [InlineData("files.source.mode", "files.motd.mode")]
+    public void the_name_of_an_item_is_optional(string key, string withName) =>
+        Assert.Equal(Tool.Run("explain", withName).Out.Split('\n')[2], Tool.Run("explain", key).Out.Split('\n')[2]);
+
     [Fact]
     public void no_key_gets_an_example_that_lacks_it()
     {
