@@ -328,7 +328,7 @@ internal sealed class UncheckedChanges(
     private static (string Key, string? Value)[] ListDeploySettings(Topology topology) =>
         [
             ("deploy.allow_http", topology.Deploy.AllowsHttp ? "true" : null),
-            ("deploy.ansible_inventory", topology.Deploy.Ansible?.WrittenSources),
+            ("deploy.ansible_inventory", string.Join(", ", topology.Deploy.Ansible?.WrittenSources ?? [])),
             ("deploy.ansible_playbook_dir", topology.Deploy.Ansible?.WrittenPlaybookDirectory),
             ("deploy.api", topology.Deploy.Api),
             ("deploy.hosts", topology.Deploy.HasExternalHosts ? "external" : null),

@@ -204,7 +204,8 @@ public sealed class ExportPlaybookRunTests : IDisposable
         Directory.Delete(_directory["export"], recursive: true);
 
         Assert.Contains($"ansible-playbook -i {own} {_directory["export/install.yml"]}", Export());
-        Assert.Contains("`-i` and your Ansible inventory", File.ReadAllText(_directory["output/prod/README.md"]));
+        var readme = File.ReadAllText(_directory["output/prod/README.md"]);
+        Assert.Contains("\nansible-playbook -i own.ini export/install.yml", readme);
     }
 
     private void AssertRefused(ProgramResult ran, string error)

@@ -88,18 +88,7 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
     public bool HasSecrets => !_secrets.IsEmpty;
 
     /// <summary>The directory of secrets.</summary>
-    public string Secrets
-    {
-        get
-        {
-            if (topology.Deploy.Secrets?.Text is not { } path)
-                return $"secrets/{Name}";
-            if (!IsBelowInventories || path.StartsWith('/') || path.StartsWith('~'))
-                return path;
-            var isFile = Path.GetExtension(Inventory) is ".yml" or ".yaml";
-            return PortablePath.Normalize(isFile ? $"{Inventory}/../{path}" : $"{Inventory}/{path}");
-        }
-    }
+    public string Secrets => topology.Deploy.Secrets is { } path ? Locate(path.Text) : $"secrets/{Name}";
 
     /// <summary>Whether the commands run in the parent of <c>inventories</c>.</summary>
     public bool IsBelowInventories => Inventory.Contains('/', StringComparison.Ordinal);
@@ -129,8 +118,8 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
     /// <summary>Whether <c>consulgen apply</c> installs those hosts.</summary>
     public bool HasSshHosts { get; } = topology.SshHosts.Any();
 
-    /// <summary>Whether <c>deploy.ansible_inventory</c> says how to connect to the hosts.</summary>
-    public bool HasAnsibleInventory => topology.Deploy.Ansible is not null;
+    /// <summary>The team's own Ansible inventory, which has its users, ports and bastions. Empty without one.</summary>
+    public IEnumerable<string> AnsibleSources => topology.Deploy.Ansible?.WrittenSources.Select(Locate) ?? [];
 
     /// <summary>Null if a copy of <c>rootfs</c> can't start the hosts.</summary>
     public ExampleCopy? ExampleCopy => field ??= ExampleCopy.Find(topology);
@@ -287,6 +276,15 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
 
         bool HasPlaceholders(Agent agent) =>
             agent.IsDeployed && agent.Acl.IsOn && AppFile.ListFor(agent, topology).Any(app => app.File.HasPlaceholder);
+    }
+
+    /// <summary>A path that the inventory has, from the directory in which the commands run.</summary>
+    private string Locate(string path)
+    {
+        if (!IsBelowInventories || path.StartsWith('/') || path.StartsWith('~'))
+            return path;
+        var isFile = Path.GetExtension(Inventory) is ".yml" or ".yaml";
+        return PortablePath.Normalize(isFile ? $"{Inventory}/../{path}" : $"{Inventory}/{path}");
     }
 
     private Check? CreateCheck(Datacenter datacenter)

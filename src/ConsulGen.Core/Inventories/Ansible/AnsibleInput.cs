@@ -20,7 +20,7 @@ public sealed record AnsibleInput(ImmutableArray<string> Sources)
     public SourceSpan Span { get; private init; }
 
     /// <summary>The sources as the inventory spells them, which doesn't depend on the current directory.</summary>
-    public string WrittenSources { get; private init; } = "";
+    public ImmutableArray<string> WrittenSources { get; private init; } = [];
 
     /// <summary>The same for <see cref="PlaybookDirectory"/>.</summary>
     public string? WrittenPlaybookDirectory { get; private init; }
@@ -39,7 +39,7 @@ public sealed record AnsibleInput(ImmutableArray<string> Sources)
             PlaybookDirectory = directory is null ? null : Resolve(directory),
             IsDecided = directory is not null || deploy.Flag(PlaybookKey) is false,
             Span = setting!.Span,
-            WrittenSources = string.Join(", ", sources),
+            WrittenSources = [.. sources.Select(source => source.Text)],
             WrittenPlaybookDirectory = directory?.Text,
         };
 
