@@ -77,6 +77,13 @@ internal sealed class AnsibleSources
         return [.. changed.Where((_, index) => !recorded.Contains(sums[index]))];
     }
 
+    /// <summary>The files that have changed since the commit of the last export.</summary>
+    /// <returns>Null if Git can't say, because that export isn't committed.</returns>
+    public List<string>? ListUnexported() =>
+        _git.FindRepository(SumFile) is { } repository && FindLastExport(repository) is { } last
+            ? ListUnexported(last)
+            : null;
+
     /// <summary>Updates <see cref="SumFile"/>, right after the hosts were exported.</summary>
     /// <returns>Whether it has changed.</returns>
     public bool RecordExport()

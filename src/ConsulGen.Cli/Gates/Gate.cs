@@ -29,10 +29,16 @@ internal sealed class Gate
     public GateResult Run(List<string> patterns)
     {
         if (patterns.Count > 0)
-            return new GateResult(CheckAll(patterns), _settings.ComparesBundles);
+            return Summarize(CheckAll(patterns));
         var bundled = new BundledInventories(_settings.Output, _git);
         var results = CheckAll(DefaultInventories.ListPatterns(_settings, _git, bundled, _context));
-        return new GateResult([.. results, .. bundled.ListSkipped(results)], _settings.ComparesBundles);
+        return Summarize([.. results, .. bundled.ListSkipped(results)]);
+
+        GateResult Summarize(List<InventoryResult> all) =>
+            new(all, _settings.ComparesBundles)
+            {
+                OnlyCountsWarnings = _settings is { Base: null, FailOn: > Severity.Warning },
+            };
     }
 
     public int ChooseExitCode(GateResult result)
@@ -93,11 +99,19 @@ internal sealed class Gate
         {
             // The command that exports the hosts also builds the bundle.
             Problem = problem is null || problem.Rule == GateRule.BundleOutdated
-                ? _review.FindStaleExport(change)?.ToProblem() ?? problem
+                ? _review.FindStaleExport(change)?.ToProblem() ?? problem ?? FindOldExport(change)
                 : problem,
             Plan = plan,
         };
     }
+
+    /// <summary>Only a warning, because many edits in Ansible change no host, and no change is being judged.</summary>
+    private GateProblem? FindOldExport(InventoryChange change) =>
+        _git is null
+        && change.New is CompiledInventory { HasErrors: false } inventory
+        && StaleExport.Find(inventory, change.InventoryPath, _settings.Output, _context) is { } stale
+            ? stale.ToProblem() with { Severity = Severity.Warning }
+            : null;
 
     private static GateProblem DescribeUnreadableBase(Compilation old) =>
         new(

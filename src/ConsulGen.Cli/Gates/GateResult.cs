@@ -7,7 +7,7 @@ namespace ConsulGen.Cli;
 /// <param name="inventories">At least one.</param>
 internal sealed class GateResult(IEnumerable<InventoryResult> inventories, bool comparesBundles)
 {
-    /// <summary>Follows the heading if there is no <see cref="Verdict"/>.</summary>
+    /// <summary>Follows the heading if the run <see cref="PassesWithoutPlan"/>.</summary>
     public const string HowToPlan = "To see what a change does, add `--base main`.";
 
     /// <summary>The worst verdict comes first.</summary>
@@ -16,13 +16,19 @@ internal sealed class GateResult(IEnumerable<InventoryResult> inventories, bool 
     /// <inheritdoc cref="InventoryResult.Verdict"/>
     public Verdict? Verdict => Inventories[0].Verdict;
 
+    /// <summary>Whether the run has no base, and passes with warnings.</summary>
+    public bool OnlyCountsWarnings { get; init; }
+
+    /// <summary>Whether nothing fails the run, and no change was judged, because there is no base.</summary>
+    public bool PassesWithoutPlan => Verdict is null || (OnlyCountsWarnings && Verdict == Warning);
+
     /// <summary>The worst verdict. With several inventories, it also says which of them have that cause.</summary>
     public string Heading
     {
         get
         {
             var worst = Inventories[0];
-            if (Verdict is null)
+            if (PassesWithoutPlan)
                 return DescribeSuccess();
             if (Inventories.Length == 1 || Verdict is NoChange)
                 return worst.Heading;
@@ -57,7 +63,9 @@ internal sealed class GateResult(IEnumerable<InventoryResult> inventories, bool 
     {
         var bundles = Inventories.Length == 1 ? ", bundle up to date" : ", bundles up to date";
         var count = Inventories.Length == 1 ? $"`{Inventories[0].Path}`" : $"{Inventories.Length} inventories";
-        return $"OK: {count}, no problems{(comparesBundles ? bundles : "")}.";
+        var warnings = Inventories.Sum(one => one.CountedFindings.Count(f => f.Severity == Severity.Warning));
+        var problems = warnings == 0 ? "no problems" : Quantity.Format(warnings, "warning");
+        return $"OK: {count}, {problems}{(comparesBundles ? bundles : "")}.";
     }
 
     private static string NamePaths(IEnumerable<InventoryResult> inventories) =>

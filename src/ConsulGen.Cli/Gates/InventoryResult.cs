@@ -39,10 +39,7 @@ internal sealed record InventoryResult(string Path, Compilation? Inventory)
         {
             if (Decide() is not { } decision)
                 return $"{Label}, but no plan was made.";
-            if (decision == Plan?.Decision)
-                return PlanText.Sentence(Plan);
-            // A run that passes must not look as if it had judged the change.
-            return decision.Verdict == Warning ? $"{decision.Heading} No plan was made." : decision.Heading;
+            return decision == Plan?.Decision ? PlanText.Sentence(Plan) : decision.Heading;
         }
     }
 

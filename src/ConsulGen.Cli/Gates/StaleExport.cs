@@ -12,23 +12,48 @@ namespace ConsulGen.Cli;
 /// <param name="Span">The position of <c>deploy.ansible_inventory</c>.</param>
 internal sealed record StaleExport(string Files, string Command, SourceSpan Span)
 {
+    /// <summary>Looks only at what a change has done to Ansible's files.</summary>
     /// <param name="output">The directory of the bundles.</param>
     /// <returns>Null if the export is up to date, or if there is none.</returns>
     public static StaleExport? Find(InventoryChange change, GitRevision git, string output)
     {
         if (change is not { Old: not null, New: CompiledInventory next })
             return null;
-        if (next.Topology.Deploy.Ansible is not { } setting)
+        var path = change.InventoryPath;
+        var changed = AnsibleSources.Find(next, output, git.Session)?.ListUnexported(git.CommitOf(path));
+        return Create(changed ?? [], next, path, output);
+    }
+
+    /// <summary>
+    /// For a run without a base, which compares with the commit of the last export. If Git can't do that, it says so.
+    /// </summary>
+    /// <returns>Null unless the export is known to be older than Ansible's files.</returns>
+    public static StaleExport? Find(CompiledInventory inventory, string path, string output, CliContext context)
+    {
+        if (AnsibleSources.Find(inventory, output, context.Git) is not { } sources)
             return null;
-        var inventory = change.InventoryPath;
-        var changed = AnsibleSources.Find(next, output, git.Session)?.ListUnexported(git.CommitOf(inventory)) ?? [];
-        if (changed.Count == 0)
-            return null;
-        List<string> command = ["consulgen", "prepare", inventory, "--no-secrets"];
-        if (output != CommandOptions.DefaultOutput)
-            command.AddRange("-o", output);
-        var files = SafeText.Sanitize(HostNames.Short(changed.Select(file => file.Truncate(200)), maxNames: 3));
-        return new StaleExport(files, Shell.Line(command), setting.Span);
+        if (AskGit() is { } changed)
+            return Create(changed, inventory, path, output);
+        context.Note(
+            SafeText.Sanitize(
+                $"The hosts are those of the last export. If {inventory.Topology.Deploy.Ansible} has changed since, "
+                    + $"run: {FormatCommand(path, output)}"
+            )
+        );
+        return null;
+
+        List<string>? AskGit()
+        {
+            try
+            {
+                return sources.ListUnexported();
+            }
+            catch (InputException)
+            {
+                // `build` also works on a machine without Git.
+                return null;
+            }
+        }
     }
 
     /// <summary>For <c>check</c>, which fails as it does for an outdated bundle.</summary>
@@ -49,4 +74,18 @@ internal sealed record StaleExport(string Files, string Command, SourceSpan Span
         {
             Task = $"Export the hosts again after the change of {Files}",
         };
+
+    private static StaleExport? Create(List<string> changed, CompiledInventory inventory, string path, string output)
+    {
+        if (changed.Count == 0)
+            return null;
+        var files = SafeText.Sanitize(HostNames.Short(changed.Select(file => file.Truncate(200)), maxNames: 3));
+        return new StaleExport(files, FormatCommand(path, output), inventory.Topology.Deploy.Ansible!.Span);
+    }
+
+    private static string FormatCommand(string path, string output)
+    {
+        string[] options = output == CommandOptions.DefaultOutput ? [] : ["-o", output];
+        return Shell.Line(["consulgen", "prepare", path, "--no-secrets", .. options]);
+    }
 }

@@ -45,6 +45,28 @@ public sealed class UnreadInputTests : IDisposable
     }
 
     [ConditionalFact("git", "ansible-inventory")]
+    public void build_and_check_notice_an_old_export_without_a_base()
+    {
+        const string Unknown = "If ansible/hosts.ini has changed since, run: consulgen prepare inventory.yml";
+        const string Warning = "warning export-outdated: The hosts weren't exported again";
+        _repository.Write("inventory.yml", FromAnsible);
+        _repository.Write("ansible/hosts.ini", Hosts);
+        Consulgen(0, "prepare --no-secrets");
+        Assert.All(["build", "check"], command => Assert.Contains(Unknown, Consulgen(0, command)));
+        Commit();
+        Assert.All(["build", "check"], command => Assert.DoesNotContain("prepare", Consulgen(0, command)));
+
+        _repository.Write("ansible/group_vars/all.yml", "workers: 5\n");
+        Assert.Contains(Warning, Consulgen(0, "build"));
+        Commit();
+        Assert.Contains(Warning, Consulgen(0, "check"));
+        Assert.StartsWith("Not checked: The hosts from Ansible", Consulgen(1, "check --fail-on warning"));
+
+        Consulgen(0, "prepare --no-secrets");
+        Assert.All(["build", "check"], command => Assert.DoesNotContain("prepare", Consulgen(0, command)));
+    }
+
+    [ConditionalFact("git", "ansible-inventory")]
     public void an_edit_that_changes_no_host_passes_after_prepare()
     {
         const string Gate = "check --base HEAD~ --fail-on warning";
@@ -176,6 +198,6 @@ public sealed class UnreadInputTests : IDisposable
         string[] arguments = [.. Tool.Program.Skip(1), .. line.Split(' ')];
         var ran = Run.Program(Tool.Program[0], arguments, directory: _repository.Path);
         Assert.True(ran.ExitCode == exitCode, $"{line}: {ran.ExitCode}\n{ran.Out}{ran.Error}");
-        return ran.Out;
+        return ran.Out + ran.Error;
     }
 }

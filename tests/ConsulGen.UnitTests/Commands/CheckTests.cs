@@ -56,6 +56,19 @@ public sealed class CheckTests : IDisposable
     }
 
     [Fact]
+    public void a_check_that_passes_with_warnings_counts_them_and_shows_each_once()
+    {
+        _repository.Write("inventory.yml", Inventory.Replace("10.0.", "10.1."));
+        Edit("[db]", "[db, missing]");
+
+        var report = Consulgen(0, "check --no-bundle");
+
+        Assert.StartsWith("OK: 2 inventories, 1 warning.\nTo see what a change does", report);
+        Assert.Single(Regex.Matches(report, "(?m)^.*warning.*`missing"));
+        Assert.StartsWith("Warning: ", Consulgen(1, "check --no-bundle --fail-on warning"));
+    }
+
+    [Fact]
     public void both_usual_places_are_checked_and_the_worst_verdict_comes_first()
     {
         _repository.Write("inventory.yml", Inventory.Replace("10.0.", "10.1."));

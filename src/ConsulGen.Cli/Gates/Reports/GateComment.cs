@@ -22,7 +22,7 @@ internal static class GateComment
     {
         var title = result.Heading.Truncate(MaxHeadingLength);
         var heading = $"## {ChooseIcon(result.Verdict)}{Markdown.Sentence(title)}\n\n";
-        if (result.Verdict is null)
+        if (result.PassesWithoutPlan)
             heading += $"{GateResult.HowToPlan}\n\n";
         var shown = new Repetitions();
         if (result.Inventories is [var only])

@@ -12,7 +12,7 @@ internal sealed class GateTextFormat(bool color, TextWriter output)
     {
         var tone = PlanTextFormat.ChooseTone(result.Verdict ?? Verdict.NoChange);
         output.WriteLine(_text.Paint(SafeText.Sanitize(result.Heading), tone));
-        if (result.Verdict is null)
+        if (result.PassesWithoutPlan)
             output.WriteLine(GateResult.HowToPlan);
         if (result.Inventories is [var only])
         {
@@ -20,7 +20,7 @@ internal sealed class GateTextFormat(bool color, TextWriter output)
             return;
         }
 
-        foreach (var inventory in result.Verdict is null ? [] : result.Inventories)
+        foreach (var inventory in result.PassesWithoutPlan ? [] : result.Inventories)
         {
             var heading = inventory.Heading == result.Heading ? "" : $": {inventory.Heading}";
             output.WriteLine(SafeText.Sanitize($"  {inventory.Path}{heading}"));
