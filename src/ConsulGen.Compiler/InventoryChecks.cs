@@ -45,7 +45,11 @@ internal sealed record InventoryChecks(
         );
         var findings = Found.Copy();
         if (wanted.Contains(UnusedSettings.Rule))
+        {
             UnusedSettingCheck.Run(inventory.Inventory, topology, findings);
+            MisspelledNames.Report(topology, inventory.Trees.Values, findings);
+        }
+
         Linter.Run(topology, findings, wanted);
         var custom = inventory.LintSettings.CustomRules.RemoveAll(rule => !wanted.Contains(rule.Name));
         CustomLinter.Run(custom, topology, inventory.Secrets!, findings);
