@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -188,11 +189,7 @@ internal sealed class ProtectionRemoved : RiskRule
         var changed = datacenter.Agents.Where(a => a.New?.Datacenter == datacenter.Name && !a.IsSame).ToList();
         foreach (var protection in Protections)
         {
-            var agents = changed.FindAll(agent =>
-                change.Pairs.Hosts.Find(agent.Agent).Old is Agent predecessor
-                    ? protection.IsLost(predecessor, agent.Agent)
-                    : IsMissing(protection, agent.Agent, datacenter.Old!, change.Pairs.Hosts)
-            );
+            var agents = changed.FindAll(agent => Lacks(protection, agent.Agent, datacenter.Old!, change.Pairs.Hosts));
             var hasServers = agents.Exists(agent => agent.Agent.IsServer);
             var consequence = hasServers ? protection.Consequence : protection.ForClients ?? protection.Consequence;
             if (agents.Count > 0)
@@ -204,6 +201,21 @@ internal sealed class ProtectionRemoved : RiskRule
                     agents.Select(a => a.Name)
                 );
         }
+    }
+
+    /// <summary>A running host of its group excuses a new agent only for what that inherits.</summary>
+    private static bool Lacks(Protection protection, Agent agent, Datacenter running, HostPairs pairs)
+    {
+        var pair = pairs.Find(agent);
+        if (pair.Old is not Agent predecessor)
+            return IsMissing(protection, agent, running, pairs);
+        return protection.IsLost(predecessor, agent)
+            || (!pair.IsSuccession && protection.Keys.Any(IsOwn) && IsMissing(protection, agent, running, pairs));
+
+        // A host's own mapping, such as `tls`, can be about something else.
+        bool IsOwn(string key) =>
+            FindSetting(agent, key) is { Origin.Level.Kind: LevelKind.Host } setting and not MapValue
+            && !pairs.IsInherited(setting.Span);
     }
 
     /// <summary>
