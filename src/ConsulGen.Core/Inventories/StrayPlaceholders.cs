@@ -16,18 +16,19 @@ public static partial class StrayPlaceholders
         foreach (var key in Inventory.AclObjectKeys)
             Visit((root["acl"] as YamlMapping)?[key], $"acl.{key}");
 
-        void Visit(YamlNode? node, string block)
+        // A label is a constant, so nothing else can fill in a name there.
+        void Visit(YamlNode? node, string block, bool isLabel = false)
         {
             if (node is YamlMapping map)
                 foreach (var (key, value) in map.Entries)
                 {
                     Visit(key, block);
-                    Visit(value, block);
+                    Visit(value, block, isLabel || (block == "prometheus" && key.Text == "labels" && IsFlat(value)));
                 }
             else if (node is YamlSequence list)
                 foreach (var item in list.Items)
                     Visit(item, block);
-            else if (node is YamlScalar scalar && Placeholder().Match(scalar.Text) is { Success: true } found)
+            else if (node is YamlScalar scalar && Find(scalar.Text, isLabel) is { Success: true } found)
                 findings.Add(
                     "invalid-placeholder",
                     scalar.Span,
@@ -35,6 +36,10 @@ public static partial class StrayPlaceholders
                     "Write the value itself. To share it with other keys, use a YAML anchor."
                 );
         }
+
+        static bool IsFlat(YamlNode node) => node is YamlMapping map && map.Entries.All(e => e.Value is YamlScalar);
+
+        static Match Find(string text, bool isLabel) => (isLabel ? AnyPlaceholder() : Placeholder()).Match(text);
     }
 
     /// <summary>Reports the placeholders in a template's file, unless it can define such a variable itself.</summary>
@@ -69,4 +74,7 @@ public static partial class StrayPlaceholders
 
     [GeneratedRegex(@"\$\{((vars|hosts|servers)\.[^}\s]+|servers)\}")]
     private static partial Regex Placeholder();
+
+    [GeneratedRegex(@"\$\{[^}\s]+\}")]
+    private static partial Regex AnyPlaceholder();
 }

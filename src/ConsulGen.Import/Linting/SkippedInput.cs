@@ -45,7 +45,10 @@ public static class SkippedInput
         foreach (var line in directives.DistinctBy(line => line.Setting!.Value.Key))
             yield return (line.Span, $"No rule reads `{line.Setting!.Value.Key.Truncate()}` in this section.");
         if (launches.Find(launch => !launch.Supervisor.IsEmpty || !launch.Environment.IsEmpty) is { } program)
-            yield return (program.Span, "Of a supervisor program, rules read only `command`, `user` and `stopsignal`.");
+            yield return (
+                program.Span,
+                "Except for `command`, `user` and `stopsignal`, rules check only that supervisor can read its options."
+            );
     }
 
     private static bool IsSkipped(IniLine line)

@@ -5,17 +5,21 @@ namespace ConsulGen.Lint;
 /// <summary>Why systemd or supervisor can't use a setting of an inventory, or of a team's own file.</summary>
 public sealed record DirectiveProblem(string Message, string Help)
 {
-    /// <summary>A name that is nearly that of a directive. Other unknown names can be from a newer systemd.</summary>
+    /// <summary>A name that the newest systemd doesn't have. Names such as <c>X-Team</c> are for others.</summary>
     public static DirectiveProblem? FindInSystemdName(string name)
     {
         var table = DirectiveTable.Systemd;
-        if (table.Find(name).Count > 0 || !name.All(char.IsAsciiLetterOrDigit))
+        if (table.Find(name).Count > 0 || name.Length == 0 || !name.All(char.IsAsciiLetterOrDigit))
             return null;
-        // A wrong case counts as no edit, so that `LimitNoFile` is reported too.
-        return Suggestion.For(name, table.Names) is { } close
-            && Suggestion.IsTypo(name.ToUpperInvariant(), close.ToUpperInvariant())
-            ? new($"`{name}` is not a directive, so systemd ignores it.", $"Did you mean `{close}`?")
-            : null;
+        // `MaxMemory` has the letters of `MemoryMax`.
+        var reordered = table.Names.Where(one => one.Length == name.Length && one.Order().SequenceEqual(name.Order()));
+        var close = reordered.Min(StringComparer.Ordinal) ?? Suggestion.For(name, table.Names);
+        return new(
+            $"`{name.Truncate()}` is not a directive, so systemd ignores it.",
+            close is null
+                ? "Look it up with `man systemd.directives`. If your systemd is newer and has it, ignore this finding."
+                : $"Did you mean `{close}`?"
+        );
     }
 
     public static DirectiveProblem? FindInSystemdSection(string section, string name) =>
@@ -42,12 +46,20 @@ public sealed record DirectiveProblem(string Message, string Help)
             : null;
 
     /// <remarks>Only supervisor knows what an expression such as <c>%(ENV_X)s</c> stands for.</remarks>
-    public static DirectiveProblem? FindInSupervisorValue(string name, string value) =>
-        DirectiveTable.Supervisor.Find(name) is [{ Type: var type }]
-        && !value.Contains("%(", StringComparison.Ordinal)
-        && !type.Accepts(value)
-            ? new($"supervisor starts no program, because it can't read this value of `{name}`.", Advise(type, value))
-            : null;
+    public static DirectiveProblem? FindInSupervisorValue(string name, string value)
+    {
+        if (DirectiveTable.Supervisor.Find(name) is not [{ Type: var type }])
+            return null;
+        if (SupervisorForms.FindWrongExpression(value) is { } expression)
+            return new(
+                $"supervisor starts no program, because it can't fill in `{expression}` in `{name}`.",
+                "Write `%(NAME)s` with `program_name`, `group_name`, `host_node_name`, `here`, `process_num`, "
+                    + "`numprocs` or `ENV_VARIABLE`. Write `%%` for a percent sign."
+            );
+        return value.Contains("%(", StringComparison.Ordinal) || type.Accepts(value.Replace("%%", "%"))
+            ? null
+            : new($"supervisor starts no program, because it can't read this value of `{name}`.", Advise(type, value));
+    }
 
     /// <summary>The options of a program that are invalid together with another one.</summary>
     /// <param name="valueOf">Returns null for an option that isn't set.</param>
@@ -57,7 +69,10 @@ public sealed record DirectiveProblem(string Message, string Help)
     {
         const string Start = "supervisor starts no program, because ";
         var isNumbered = valueOf("process_name")?.Contains("%(process_num)", StringComparison.Ordinal) is true;
-        if (int.TryParse(valueOf("numprocs"), CultureInfo.InvariantCulture, out var count) && count > 1 && !isNumbered)
+        var count = int.TryParse(valueOf("numprocs"), CultureInfo.InvariantCulture, out var written) ? written : 1;
+        if (count < 1)
+            yield return ("numprocs", new("supervisor starts no process of this program.", "Remove `numprocs`."));
+        if (count > 1 && !isNumbered)
             yield return ("numprocs", new(Start + "several processes would have one name.", "Remove `numprocs`."));
         if (SupervisorForms.IsOn(valueOf("stopasgroup")) && SupervisorForms.IsOff(valueOf("killasgroup")))
             yield return ("killasgroup", new(Start + "`stopasgroup` requires `killasgroup`.", "Remove `killasgroup`."));

@@ -134,7 +134,7 @@ public sealed partial class DirectiveType
         [
             withoutComment,
             .. Synonyms.Where(one => one.Written.Split(' ').Contains(item)).Select(one => one.Meant),
-            Suggestion.For(item, Words),
+            Suggestion.ForArgument(item, Words),
             .. _forms.SelectMany(one => one.Form.Repair(item).Select(repaired => one.Prefix + repaired)),
         ];
         return candidates.FirstOrDefault(candidate => candidate is { Length: > 0 } && AcceptsItem(candidate));

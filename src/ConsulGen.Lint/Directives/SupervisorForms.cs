@@ -8,6 +8,12 @@ internal static partial class SupervisorForms
     /// <summary>What Python's <c>int</c> accepts.</summary>
     private const string Number = "[-+]?[0-9]+(_[0-9]+)*";
 
+    /// <summary>A word, a quoted text or another sign, as Python's shlex reads it without POSIX's rules.</summary>
+    private const string Token =
+        """(?> [A-Za-z0-9_/.+():-] [A-Za-z0-9_/.+():"'-]* | "[^"]*" | '[^']*' | [^\s"'\#] )""";
+
+    private const string Space = @"(?> (\s | \#.*)* )";
+
     /// <summary>Python knows these too.</summary>
     private static readonly string[] OtherSignals = ["CLD", "IOT", "POLL", "RTMAX", "RTMIN"];
 
@@ -34,8 +40,18 @@ internal static partial class SupervisorForms
                 Words = ["TERM", "INT"],
                 Repair = text => [Suggestion.For(RemovePrefix(text), SystemdForms.Signals)],
             },
+            "pairs" => new(Pairs().IsMatch, "variables with commas between them, such as `A=\"1\",B=\"2\"`")
+            {
+                HasParts = true,
+            },
             _ => null,
         };
+
+    /// <summary>The first <c>%(…</c> that Python can't fill in with the names of a program. Null without one.</summary>
+    public static string? FindWrongExpression(string value) =>
+        Regex.Match(KnownExpression().Replace(value, " "), @"%\(\w{0,40}\)?") is { Success: true } found
+            ? found.Value
+            : null;
 
     public static bool IsOn(string? flag) => flag?.ToUpperInvariant() is "TRUE" or "YES" or "ON" or "1";
 
@@ -59,6 +75,19 @@ internal static partial class SupervisorForms
 
     [GeneratedRegex($@"^{Number}\z")]
     private static partial Regex Integer();
+
+    [GeneratedRegex(
+        @"%% | %\((here|program_name|host_node_name|group_name|process_num|numprocs|ENV_[^)]+)\) [-+\#0-9.]* [sdirxX]",
+        RegexOptions.IgnorePatternWhitespace
+    )]
+    private static partial Regex KnownExpression();
+
+    /// <summary>Any token can stand for the comma.</summary>
+    [GeneratedRegex(
+        $@"^{Space} (?> {Token} {Space} = {Space} {Token} {Space} ({Token} {Space} | \z) )* \z",
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture
+    )]
+    private static partial Regex Pairs();
 
     [GeneratedRegex(@"^[-+]?(0[oO])?[0-7]+(_[0-7]+)*\z")]
     private static partial Regex Octal();

@@ -103,6 +103,29 @@ public class DirectiveTableTests(ITestOutputHelper output)
         AssertAgreement(cases, i => accepted.Contains(files[i]));
     }
 
+    [ConditionalFact(Python)]
+    public void supervisor_agrees_about_variables_and_expressions()
+    {
+        using var directory = new ScratchDirectory();
+        var cases = ListCases(
+            [
+                ("", "environment", "A=1|A=1,B=2,|A=1 B=2|A=\"x, y\",B='z'|A=http://u@p:1|A=\"1|A=|A = /a.b|A=\"5%%\""),
+                ("", "serverurl", "%(program_name)s|%(process_num)02d|%(here)s/%(host_node_name)s|%%(x|%(program)s"),
+            ]
+        );
+        var files = new List<string>();
+        foreach (var (i, (_, name, value)) in cases.Index())
+            files.Add(directory.Write($"{i}.conf", $"[supervisord]\n[program:a]\ncommand=/bin/true\n{name}={value}\n"));
+
+        var accepted = DirectiveValueTests.ListAcceptedBySupervisor(files);
+
+        AssertAgreement(cases, i => accepted.Contains(files[i]), AcceptsInFile);
+
+        static bool AcceptsInFile(Case one) =>
+            SupervisorWords.Expand(one.Value, "a") is not null
+            && DirectiveProblem.FindInSupervisorValue(one.Name, one.Value) is null;
+    }
+
     [ConditionalFact("systemd-analyze")]
     public void the_units_of_installed_packages_have_no_problem()
     {
@@ -157,9 +180,10 @@ public class DirectiveTableTests(ITestOutputHelper output)
         return !Inputs.Compile(yaml).Findings.Any(f => f.Rule is "invalid-directive" or "invalid-override");
     }
 
-    private void AssertAgreement(List<Case> cases, Func<int, bool> programAccepts)
+    private void AssertAgreement(List<Case> cases, Func<int, bool> programAccepts, Func<Case, bool>? weAccept = null)
     {
-        var results = cases.Select((one, i) => (one, Lint: LintAccepts(one), Program: programAccepts(i))).ToList();
+        weAccept ??= LintAccepts;
+        var results = cases.Select((one, i) => (one, Lint: weAccept(one), Program: programAccepts(i))).ToList();
         var rejected = results.Count(result => !result.Program);
         var missed = results.FindAll(result => result is { Lint: true, Program: false });
         var refused = results.FindAll(result => result is { Lint: false, Program: true });

@@ -20,6 +20,7 @@ public sealed class ProgramSettingTests
     [InlineData("Service: { RuntimeDirectory: /run/consul }", "consul")]
     [InlineData("Service: { RestartSec: 5mins }", "5min")]
     [InlineData("Service: { AmbientCapabilities: CAP_NET_BIND_SERVIC }", "CAP_NET_BIND_SERVICE")]
+    [InlineData("Service: { CapabilityBoundingSet: CAP_NET_BIND }", "CAP_NET_BIND_SERVICE")]
     [InlineData("Unit: { Wants: 'docker, time-sync.taget' }", "docker.service time-sync.target")]
     public void names_the_nearest_value_of_a_directive(string setting, string meant) =>
         AssertOneFinding($"systemd: {{ {setting} }}", "invalid-directive", $"Did you mean `{meant}`?");
@@ -34,13 +35,13 @@ public sealed class ProgramSettingTests
     }
 
     [Theory]
-    [InlineData("Service: { MemoryLimit: 4G, CPUShares: 512, X-Team: a, FutureDirective: b }")]
+    [InlineData("Service: { MemoryLimit: 4G, CPUShares: 512, X-Team: a }")]
     [InlineData("Service: { PrivateTmp: disconnected, RestartMode: direct, StandardOutput: syslog }")]
     [InlineData("Service: { UMask: 0027, MemoryHigh: 1G 512M, EnvironmentFile: -/etc/default/consul }")]
     [InlineData("Service: { Type: notify, TimeoutStartSec: infinity }")]
     [InlineData("Service: { Type: notify, TimeoutStartSec: 0min }")]
     [InlineData("Unit: { OnFailure: 'mail@%n' }")]
-    public void accepts_deprecated_new_and_unknown_directives(string setting) =>
+    public void accepts_deprecated_and_new_directives(string setting) =>
         Assert.Empty(Compile($"systemd: {{ {setting} }}").Findings);
 
     [Theory]
@@ -49,6 +50,12 @@ public sealed class ProgramSettingTests
     [InlineData(Supervised + "{ autorestart: always }", "invalid-directive", "Did you mean `true`?")]
     [InlineData(Supervised + "{ stdout_logfile_maxbytes: 50M }", "invalid-directive", "Did you mean `50MB`?")]
     [InlineData(Supervised + "{ stopasgroup: true, killasgroup: false }", "invalid-directive", "`killasgroup`")]
+    [InlineData(Supervised + "{ stdout_logfile: '/tmp/%(program)s.log' }", "invalid-directive", "`program_name`")]
+    [InlineData(Supervised + "{ stdout_logfile: '/tmp/%(program_name).log' }", "invalid-directive", "`%(NAME)s`")]
+    [InlineData(Supervised + "{ numprocs: 0 }", "invalid-directive", "Remove `numprocs`")]
+    [InlineData("systemd: { Service: { MaxMemory: 1G } }", "misspelled-directive", "`MemoryMax`")]
+    [InlineData("systemd: { Service: { FutureThing: b } }", "misspelled-directive", "newer")]
+    [InlineData(Watched + "alerts: { labels: { env: '${name}' } } }", "invalid-placeholder", "the value itself")]
     [InlineData(Supervised + "{ startsec: 5 }", "misspelled-directive", "`startsecs`")]
     [InlineData(Supervised + "{ environment: { A: 2 } }", "wrong-type", "`environment`")]
     [InlineData(Watched + "alerts: { rules: { Mine: { for: 1m } } } }", "unknown-alert", "your own file")]

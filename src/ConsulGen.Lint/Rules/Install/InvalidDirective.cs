@@ -69,7 +69,7 @@ internal sealed class InvalidDirective : LintRule
             report(options[name]!.Span, problem.Message, problem.Help, condition: "supervisor-conflict");
 
         static bool HasLonePercentSign(string text) =>
-            text.Replace("%%", "", StringComparison.Ordinal).Contains('%', StringComparison.Ordinal);
+            text.Replace("%%", "").Replace("%(", "").Contains('%', StringComparison.Ordinal);
 
         string? Read(string name) =>
             options.Find(name) is { Value.HasPlaceholders: false } option && ListValues(option).Any()
