@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
@@ -25,14 +26,17 @@ internal static partial class AnsiblePlaybookVariables
         var current = Path.GetFullPath(".");
         var top = LinkPolicy.WorkTreeOf(Path.GetDirectoryName(source) ?? source)
             ?? (LinkPolicy.IsBelow(source, current) ? current : Path.GetFullPath(home));
-        var withPlaybooks = ListDirectories(top, MaxDepth).Where(HasVariables).Where(HasPlaybook);
+        var homes = AnsibleSources.ListHomes(input).Select(LinkPolicy.NameOf).ToList();
+        var found = ListDirectories(top, MaxDepth).Where(HasVariables).ExceptBy(homes, LinkPolicy.NameOf);
+        var configured = new Lazy<string?>(FindConfigured);
+        var withPlaybooks = found.Where(one => HasPlaybook(one) || LinkPolicy.NameOf(one) == configured.Value);
         // ansible-inventory reads the current directory, also without a playbook.
         string[] usual = LinkPolicy.IsBelow(current, top) ? [current, top] : [top];
         return
         [
             .. withPlaybooks
                 .Concat(usual.Where(HasVariables))
-                .ExceptBy(AnsibleSources.ListHomes(input).Select(LinkPolicy.NameOf), LinkPolicy.NameOf)
+                .ExceptBy(homes, LinkPolicy.NameOf)
                 .Select(directory => LocalPath.GetRelativePath(".", directory))
                 .Order(StringComparer.Ordinal),
         ];
@@ -110,6 +114,16 @@ internal static partial class AnsiblePlaybookVariables
             .Prepend(directory);
     }
 
+    /// <summary>The <c>playbook_dir</c> of Ansible's configuration. Null if it has none.</summary>
+    private static string? FindConfigured()
+    {
+        var start = new ProcessStartInfo("ansible-config", ["dump", "--only-changed"]);
+        start.Environment["ANSIBLE_NOCOLOR"] = "true";
+        start.Environment["ANSIBLE_FORCE_COLOR"] = "false";
+        var setting = ConfiguredDirectory().Match(ExternalProgram.Run(start, input: "").Output);
+        return setting.Success ? LinkPolicy.NameOf(setting.Groups[1].Value) : null;
+    }
+
     private static bool HasVariables(string directory) =>
         AnsibleSources.VariableDirectories.Any(name => Directory.Exists(Path.Join(directory, name)));
 
@@ -119,6 +133,9 @@ internal static partial class AnsiblePlaybookVariables
             .Where(file => DiskEntry.Read(LinkPolicy.NameOf(file)) is { Kind: EntryKind.File, Length: <= Limits.Bytes })
             .Select(File.ReadAllText)
             .Any(text => StartOfList().IsMatch(text) && PlayKey().IsMatch(text));
+
+    [GeneratedRegex(@"^PLAYBOOK_DIR\(.*?\) = (.+)$", RegexOptions.Multiline)]
+    private static partial Regex ConfiguredDirectory();
 
     /// <summary>A playbook is a list, and an inventory in YAML is a mapping.</summary>
     [GeneratedRegex(@"\A(?>\s+|#.*|---|%.*)*[-\[]")]

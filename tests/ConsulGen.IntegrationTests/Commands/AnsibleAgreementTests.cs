@@ -57,13 +57,17 @@ public sealed class AnsibleAgreementTests : IDisposable
             level is not null && (level.Trait == name || HasTrait(level.Parent, name));
     }
 
-    [ConditionalTheory("ansible-inventory")]
+    [ConditionalTheory("ansible-config", "ansible-inventory")]
     [InlineData(".")]
     [InlineData("playbooks")]
+    [InlineData("configured")]
     public void variables_beside_a_playbook_need_a_decision(string directory)
     {
         WriteFixedSources();
-        _scratch.Write($"{directory}/site.yml", "---\n# A play.\n- hosts: all\n");
+        if (directory == "configured")
+            _scratch.Write("ansible.cfg", "[defaults]\nplaybook_dir = configured\n");
+        else
+            _scratch.Write($"{directory}/site.yml", "---\n# A play.\n- hosts: all\n");
         _scratch.Write("staging/group_vars/web.yml", "rack: of-another-inventory");
         _scratch.Write($"{directory}/group_vars/web.yml", "unread: 1");
         WriteInventory("");
