@@ -198,9 +198,12 @@ public sealed class ImportVerification
         // Consul appends `check` to `checks`, also in a sidecar (agent/config/builder.go).
         static Value JoinChecks(Value value) =>
             value is MapValue map
-                ? ConfigMerge.CollectDefinitions(map, "check", "checks")
+                ? ConfigMerge.CollectDefinitions(RemoveDefault(map), "check", "checks")
                     .Select(e => e.Key is "connect" or "sidecar_service" ? JoinChecks(e.Value) : e.Value)
                 : value;
+
+        static MapValue RemoveDefault(MapValue service) =>
+            service.Flag("enable_tag_override") is false ? service.Without("enable_tag_override") : service;
     }
 
     /// <param name="before">Null if it isn't known.</param>

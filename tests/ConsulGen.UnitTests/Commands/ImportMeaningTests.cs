@@ -120,6 +120,8 @@ public sealed class ImportMeaningTests : IDisposable
     [InlineData("checks = [%]", "", "", null)]
     [InlineData("check = %", "", "", null)]
     [InlineData("connect { sidecar_service { checks = [%] } }", "", "", null)]
+    [InlineData("#enable_tag_override = false", "#", "", null)]
+    [InlineData("#enable_tag_override = true", "#", "", "services.shop.enable_tag_override is")]
     [InlineData("check = %", "10s", "20s", "services.shop.checks[0].interval is \"20s\" in the files")]
     [InlineData("#connect { sidecar_service {} }", "#", "", "services.shop.connect is")]
     public void verify_reports_only_what_consul_would_see(string keys, string old, string next, string? difference)
