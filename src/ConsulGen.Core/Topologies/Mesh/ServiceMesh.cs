@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ConsulGen.Core.Consul;
 
 namespace ConsulGen.Core.Topologies;
@@ -10,6 +11,7 @@ public sealed class ServiceMesh
     private readonly Topology _topology;
     private readonly Dictionary<string, MeshEntries> _deployedEntries = [];
     private readonly Dictionary<string, MeshEntries> _allEntries = [];
+    private readonly ConcurrentDictionary<Agent, MeshProxy[]> _proxies = new(ReferenceEqualityComparer.Instance);
     private readonly Lazy<List<(Agent Caller, MeshTarget Target)>> _remoteCalls;
 
     private ServiceMesh(Topology topology)
@@ -30,7 +32,7 @@ public sealed class ServiceMesh
 
     /// <summary>The agent's sidecars and gateways, whoever starts them.</summary>
     public IEnumerable<MeshProxy> ProxiesOf(Agent agent) =>
-        _topology.UsesMesh ? ListProxies(agent, _allEntries[agent.Datacenter]) : [];
+        _topology.UsesMesh ? _proxies.GetOrAdd(agent, _ => [.. ListProxies(agent, EntriesIn(agent.Datacenter))]) : [];
 
     /// <summary>The ports without which a proxy doesn't work as the inventory says, in ascending order.</summary>
     /// <remarks>

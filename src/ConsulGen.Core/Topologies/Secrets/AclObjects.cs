@@ -57,12 +57,13 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
         var external = topology.ExternalServices.ToLookup(s => s.Agent.BundlePath, s => s.Service.Name);
         var linked = FindLinkedServices(topology);
         var agents = domain.Agents.Where(includes).ToList();
-        foreach (var (agent, needed) in agents.Zip(ParallelWork.Select(agents, ListRights)))
+        var rulesOfApps = ParallelWork.Select(agents, agent => agent.Apps.Select(a => a.RenderPolicy(agent)).ToList());
+        foreach (var (agent, needed, ofApps) in agents.Zip(ParallelWork.Select(agents, ListRights), rulesOfApps))
         {
             foreach (var rights in needed)
                 AddToken(agent, rights);
-            foreach (var app in agent.Apps)
-                AddApp(agent, app);
+            foreach (var (app, rules) in agent.Apps.Zip(ofApps))
+                AddApp(agent, app, rules);
             if (agent is { IsServer: true, Pool: not null })
                 AddPoolManagement(agent);
         }
@@ -90,11 +91,11 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             Definitions = definitions with { AuthMethods = methods },
         };
 
-        void AddApp(Agent agent, App app)
+        void AddApp(Agent agent, App app, string rules)
         {
             var name = $"{agent.Datacenter}.{agent.Name}.app-{app.Name}";
             var token = AclToken.FromGrant(name, app.Grant) with { Users = [(agent, app.SecretName)], App = app };
-            if (app.RenderPolicy(agent) is [_, ..] rules)
+            if (rules.Length > 0)
                 token = token with { Policies = token.Policies.Add(Add(AclPolicies.ForApp(agent, app, name, rules))) };
             tokens[name] = token;
         }
