@@ -246,7 +246,8 @@ inherited:
   systemd:
     description: >-
       Directives for the generated systemd unit, by section. Paths, dependencies, variables and extra commands are added
-      to the unit's own, and other directives replace them. A list repeats a directive, and null removes it.
+      to the unit's own, and other directives replace them. A list repeats a directive, and null removes it. A nearer
+      level replaces an inherited directive, unless its key ends with `+`.
     x-used-by: SystemdAgents
     $ref: "#/definitions/systemd"
   supervisor:
@@ -2473,7 +2474,7 @@ definitions:
       "^(?!__|(alertname|consul_cluster|datacenter|instance|job|node|service)$)[A-Za-z_][A-Za-z0-9_]*$":
         type: [string, integer, boolean, "null"]
         pattern: '^(?!.*\{\{).+$'
-        x-expected: a constant text of one line, without "{{"
+        x-expected: a constant text of one line, without "{{", and in quotes if it looks like a decimal
     additionalProperties: false
     x-expected: >-
       a label name of letters, digits and "_" that is not one of alertname, consul_cluster, datacenter, instance, job,
@@ -2499,7 +2500,8 @@ definitions:
   systemd:
     description: >-
       Directives for the generated systemd unit, by section. Paths, dependencies, variables and extra commands are added
-      to the unit's own, and other directives replace them. A list repeats a directive, and null removes it.
+      to the unit's own, and other directives replace them. A list repeats a directive, and null removes it. A nearer
+      level replaces an inherited directive, unless its key ends with `+`.
     type: [object, "null"]
     patternProperties:
       "^[A-Za-z][A-Za-z0-9-]*$":

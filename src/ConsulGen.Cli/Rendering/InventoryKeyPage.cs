@@ -100,11 +100,13 @@ internal static class InventoryKeyPage
     private static void WriteKeys(SchemaNode place, TextWriter output)
     {
         Write("keys", place);
-        Write("keys of each item", place.Named ?? (place.ItemOrSelf == place ? null : place.ItemOrSelf));
+        // The only key of a string is `secret`, which few lists accept.
+        if ((place.Named ?? place.ItemOrSelf) is { Definition: not "string" } item && item != place)
+            Write("keys of each item", item);
 
-        void Write(string label, SchemaNode? node)
+        void Write(string label, SchemaNode node)
         {
-            if (node?.Keys.Select(key => key.Name).Distinct().ToList() is [_, ..] keys)
+            if (node.Keys.Select(key => key.Name).Union(node.UsualKeys).ToList() is [_, ..] keys)
                 output.WriteLine($"- {label}: {string.Join(", ", keys)}");
         }
     }

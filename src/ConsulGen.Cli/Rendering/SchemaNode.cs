@@ -32,6 +32,14 @@ internal sealed class SchemaNode
         }
     }
 
+    /// <summary>The usual ones of another program's keys, where the inventory accepts any.</summary>
+    public IEnumerable<string> UsualKeys =>
+        from part in _resolved.TryGetProperty("allOf", out var parts) ? parts.EnumerateArray() : default
+        // What only editors need is outside of the definitions.
+        where !part.TryGetProperty("$ref", out _)
+        from key in new SchemaNode(part).Keys
+        select key.Name;
+
     /// <summary>The name of its definition. Null if it is written in place.</summary>
     public string? Definition => _written.TryGetProperty("$ref", out var to) ? InventorySchema.NameOf(to) : null;
 

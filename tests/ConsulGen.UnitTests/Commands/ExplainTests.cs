@@ -119,6 +119,13 @@ public class ExplainTests
         Assert.Empty(Inputs.Compile(example).Findings);
     }
 
+    [Fact]
+    public void a_page_lists_only_keys_that_work_there()
+    {
+        Assert.Matches("- keys: conf_dir, .*startretries", Tool.Run("explain", "supervisor").Out);
+        Assert.DoesNotContain("keys of each item", Tool.Run("explain", "tls.names").Out);
+    }
+
     [Theory]
     [InlineData("files.source", "files.motd.source")]
     [InlineData("prometheus.jobs.labels", "prometheus.jobs.web.labels")]

@@ -147,7 +147,7 @@ public sealed class HostsFrom
     {
         if (_exports.Values.Any(export => _lists[export] == list))
             return help;
-        var command = ExportPaths.Contains(list.Source.Location) ? " with `consulgen prepare`" : "";
+        var command = ExportPaths.Contains(list.Source.Location) ? " with `consulgen prepare --no-secrets`" : "";
         return $"If the variable is new in `hosts_from`, export the hosts again{command}. Otherwise, "
             + $"{char.ToLowerInvariant(help[0])}{help[1..]}";
     }

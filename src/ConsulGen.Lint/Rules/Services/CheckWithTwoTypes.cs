@@ -16,7 +16,8 @@ internal sealed class CheckWithTwoTypes : LintRule
                     report(
                         defined.Agent.SpanOf(check[ignored]),
                         $"`{ignored}` has no effect, because this check also has `{used}`, and Consul runs only that.",
-                        "Write a separate check for each of them, in the list `checks`."
+                        "Write a separate check for each of them, in the list `checks`. To drop an inherited one, set "
+                            + "it to `null`."
                     );
             }
     }

@@ -59,7 +59,7 @@ internal sealed partial class CheckMismatched : RiskRule
                 differences.First().Span,
                 $"{user.ToString().Capitalize()} {problem}. Either its instances fail the check, or "
                     + "callers get instances that don't answer.",
-                "Let the check connect to the address and the port of its own instance.",
+                "Let the check connect to its own instance, such as with `${address}:${port}`.",
                 differences.Select(difference => difference.NewHost?.Name ?? difference.Name),
                 users: [user]
             );

@@ -131,7 +131,7 @@ internal static class MissingValues
         if (service.Item is not { } item)
             return ("the service has no `loop`", "Add a list, such as `loop: [a, b]`.");
         if (service.FindInItem(name) is ScalarValue { Kind: ScalarKind.Null })
-            return ($"it is null in the item {ServiceScope.DescribeItem(item)}", "Replace null with `\"\"`.");
+            return ($"it is null in the item {ServiceScope.DescribeItem(item)}", "Give it a value there.");
         return (
             $"the item {ServiceScope.DescribeItem(item)} lacks that key",
             ItemKeys.Suggest(name, item)
