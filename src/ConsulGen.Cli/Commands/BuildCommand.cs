@@ -63,7 +63,7 @@ internal static class BuildCommand
         var secrets = new SecretsArguments(inventory.Topology, path);
         if (!options.Force)
             secrets.RequireOwnBundle(options.Output, context);
-        if (StaleExport.Find(inventory, path, options.Output, context)?.ToProblem() is { } stale)
+        if (StaleExport.FindAlone(inventory, path, options.Output, context)?.ToProblem() is { } stale)
             context.Error.WriteLine($"warning {stale.Rule.Name}: {stale.Message} {stale.Help}");
         if (options.Check)
         {

@@ -109,7 +109,7 @@ internal sealed class Gate
     private GateProblem? FindOldExport(InventoryChange change) =>
         _git is null
         && change.New is CompiledInventory { HasErrors: false } inventory
-        && StaleExport.Find(inventory, change.InventoryPath, _settings.Output, _context) is { } stale
+        && StaleExport.FindAlone(inventory, change.InventoryPath, _settings.Output, _context) is { } stale
             ? stale.ToProblem() with { Severity = Severity.Warning }
             : null;
 

@@ -28,7 +28,7 @@ internal sealed record StaleExport(string Files, string Command, SourceSpan Span
     /// For a run without a base, which compares with the commit of the last export. If Git can't do that, it says so.
     /// </summary>
     /// <returns>Null unless the export is known to be older than Ansible's files.</returns>
-    public static StaleExport? Find(CompiledInventory inventory, string path, string output, CliContext context)
+    public static StaleExport? FindAlone(CompiledInventory inventory, string path, string output, CliContext context)
     {
         if (AnsibleSources.Find(inventory, output, context.Git) is not { } sources)
             return null;
