@@ -10,6 +10,9 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 public static class MisspelledNames
 {
+    /// <summary>Each unknown name is compared with all others, so this keeps the time linear.</summary>
+    private const int MaxUnknownNames = 100;
+
     private static readonly string[][] NamedItems = [["agent", "node_meta"], ["apps"], ["files"], ["services"]];
 
     /// <param name="files">All YAML of the inventory, also what a base or a group without hosts defines.</param>
@@ -28,7 +31,8 @@ public static class MisspelledNames
                 continue;
             var entries = values.OfType<MapValue>().SelectMany(map => map.Entries).ToLookup(IsOverride);
             var defined = entries[false].Select(entry => entry.Key).ToHashSet();
-            foreach (var overrides in entries[true].Where(entry => !defined.Contains(entry.Key)).GroupBy(e => e.Key))
+            var unknown = entries[true].Where(entry => !defined.Contains(entry.Key)).GroupBy(entry => entry.Key);
+            foreach (var overrides in unknown.Take(MaxUnknownNames))
             {
                 if (Suggestion.For(overrides.Key, defined) is not { } meant || written.Value.Contains(overrides.Key))
                     continue;

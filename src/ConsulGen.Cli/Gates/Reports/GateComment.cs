@@ -42,7 +42,8 @@ internal static class GateComment
         var limit = Math.Max(MinSectionBytes, FindSectionLimit(sections, MaxBytes - CountBytes(verdicts)));
         return Shorten(verdicts + string.Concat(sections.Select(section => Shorten(section, limit))), MaxBytes);
 
-        bool IsInHeading(InventoryResult inventory) => title == result.Heading && result.IsInHeading(inventory);
+        bool IsInHeading(InventoryResult inventory) =>
+            result.PassesWithoutPlan || (title == result.Heading && result.IsInHeading(inventory));
 
         string FormatSection(InventoryResult inventory) =>
             FormatDetails(inventory, shown);
