@@ -64,7 +64,12 @@ internal static class BuildCommand
         if (!options.Force)
             secrets.RequireOwnBundle(options.Output, context);
         if (StaleExport.FindAlone(inventory, path, options.Output, context)?.ToProblem() is { } stale)
+        {
             context.Error.WriteLine($"warning {stale.Rule.Name}: {stale.Message} {stale.Help}");
+            if (options.FailOn <= Severity.Warning)
+                return Math.Max(Report(inventory, options, context), ExitCode.GateFails);
+        }
+
         if (options.Check)
         {
             var check = new GeneratedFilesCheck(secrets, options.Output, options.AllowDowngrade, context);

@@ -50,9 +50,10 @@ public sealed record DirectiveProblem(string Message, string Help)
     {
         if (DirectiveTable.Supervisor.Find(name) is not [{ Type: var type }])
             return null;
-        if (SupervisorForms.FindWrongExpression(value) is { } expression)
+        // The message doesn't quote the expression, which can be a part of a password.
+        if (SupervisorForms.HasWrongExpression(value))
             return new(
-                $"supervisor starts no program, because it can't fill in `{expression}` in `{name}`.",
+                $"supervisor starts no program, because it can't fill in a `%(…)` in `{name}`.",
                 "Write `%(NAME)s` with `program_name`, `group_name`, `host_node_name`, `here`, `process_num`, "
                     + "`numprocs` or `ENV_VARIABLE`. Write `%%` for a percent sign."
             );

@@ -47,11 +47,9 @@ internal static partial class SupervisorForms
             _ => null,
         };
 
-    /// <summary>The first <c>%(…</c> that Python can't fill in with the names of a program. Null without one.</summary>
-    public static string? FindWrongExpression(string value) =>
-        Regex.Match(KnownExpression().Replace(value, " "), @"%\(\w{0,40}\)?") is { Success: true } found
-            ? found.Value
-            : null;
+    /// <summary>Whether it has a <c>%(</c> that Python can't fill in with the names of a program.</summary>
+    public static bool HasWrongExpression(string value) =>
+        KnownExpression().Replace(value, " ").Contains("%(", StringComparison.Ordinal);
 
     public static bool IsOn(string? flag) => flag?.ToUpperInvariant() is "TRUE" or "YES" or "ON" or "1";
 

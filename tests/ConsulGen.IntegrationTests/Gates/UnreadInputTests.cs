@@ -58,6 +58,7 @@ public sealed class UnreadInputTests : IDisposable
 
         _repository.Write("ansible/group_vars/all.yml", "workers: 5\n");
         Assert.Contains(Warning, Consulgen(0, "build"));
+        Assert.Contains(Warning, Consulgen(1, "build --check --fail-on warning"));
         Commit();
         Assert.Contains(Warning, Consulgen(0, "check"));
         Assert.StartsWith("Not checked: The hosts from Ansible", Consulgen(1, "check --fail-on warning"));
