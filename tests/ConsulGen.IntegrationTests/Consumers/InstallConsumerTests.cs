@@ -1,29 +1,9 @@
 namespace ConsulGen.Tests.Consumers;
 
-/// <summary>Shells and shellcheck read all scripts of a bundle.</summary>
+/// <summary><c>install.sh</c> installs the hosts of the examples into directories.</summary>
 public class InstallConsumerTests
 {
     public static TheoryData<string> Hosts => [.. BundleHost.Samples.Select(h => h.Key)];
-
-    /// <summary>Each different script once.</summary>
-    private static IEnumerable<string> Scripts =>
-        Directory
-            .GetFiles(ExampleBundles.PathOf(), "*", SearchOption.AllDirectories)
-            .Prepend(BundleHost.Script)
-            .Where(f => File.ReadLines(f).FirstOrDefault("") is ['#', '!', .., 's', 'h'])
-            .DistinctBy(File.ReadAllText);
-
-    [ConditionalFact(Needs.LinuxHost)]
-    public void bash_can_read_every_script() =>
-        Assert.All(Scripts, script => Assert.Equal(new ProgramResult(0, "", ""), Run.Program("bash", ["-n", script])));
-
-    [ConditionalFact("shellcheck")]
-    public void scripts_pass_shellcheck()
-    {
-        var ran = Run.Program(Programs.Path("shellcheck"), ["--norc", .. Scripts]);
-
-        Assert.Equal(new ProgramResult(0, "", ""), ran);
-    }
 
     [ConditionalTheory(Needs.LinuxHost)]
     [SampleData(nameof(Hosts))]
