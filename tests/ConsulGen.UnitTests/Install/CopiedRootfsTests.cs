@@ -70,6 +70,19 @@ public sealed class CopiedRootfsTests
     }
 
     [Theory]
+    [InlineData("/data/consul/${node_name}/config", "'/data/consul/*/config/*'")]
+    [InlineData("/data/consul-${node_name}", "'/data/consul-*/*'")]
+    [InlineData("/data/${node_name}/consul", "")]
+    [InlineData("/data/consul/config", "")]
+    public void only_the_files_of_other_agents_keep_no_parent_closed(string directory, string pattern)
+    {
+        var script = Build($"consul: {{ config_dir: '{directory}' }}")[Setup];
+
+        Assert.Contains("for path in /data", script, StringComparison.Ordinal);
+        Assert.Equal(pattern, Regex.Match(script, @" ! -path (\S+) \| grep").Groups[1].Value);
+    }
+
+    [Theory]
     [InlineData("tls: false", "")]
     [InlineData("dns_forward: dnsmasq", "restarts dnsmasq.service")]
     [InlineData("files: { a: { dest: /etc/sysctl.d/a.conf, text: 'vm.swappiness=1' } }", "changes kernel settings")]

@@ -43,6 +43,12 @@ internal sealed partial class SetupDirectories
     /// <summary>Like <see cref="OwnParents"/>, but another program may have created them.</summary>
     public List<string> SharedParents { get; } = [];
 
+    /// <summary>
+    /// A pattern of <c>find</c> for the configuration of the machine's other agents, which doesn't keep a shared parent
+    /// closed. Null unless the agent's name is a part of its <c>config_dir</c>.
+    /// </summary>
+    public string? OtherAgentsFiles { get; private set; }
+
     /// <summary>The checks that the agent can use the directories that the script may leave alone.</summary>
     public List<SetupScript.Check> Checks { get; } = [];
 
@@ -107,6 +113,8 @@ internal sealed partial class SetupDirectories
             return;
         var advice = hasData ? "Mount its disk, or give it" : "Give it";
         var problem = $"The agent cannot write to {directory.Path}. {advice} to {agent.Install.User}.";
+        if (!StandardDirectories.IsOnEveryMachine(ParentOf(directory.Path)))
+            problem += " That user must also be able to enter its parents.";
         Checks.Add(new(TestAsAgent(agent, "-w", directory.Path), problem));
     }
 
@@ -147,13 +155,13 @@ internal sealed partial class SetupDirectories
     private void RequireConfiguration(Agent agent)
     {
         var path = agent.ResolveLinks(agent.Install.ConfigDir);
-        if (SharedParents.Exists(parent => StandardDirectories.IsBelow(path, parent)))
-            Checks.Add(
-                new(
-                    TestAsAgent(agent, "-r", path),
-                    $"The agent cannot read {path}. Open it and its parents to {agent.Install.User}."
-                )
-            );
+        if (!SharedParents.Exists(parent => StandardDirectories.IsBelow(path, parent)))
+            return;
+        var problem = $"The agent cannot read {path}. Open it and its parents to {agent.Install.User}.";
+        Checks.Insert(0, new(TestAsAgent(agent, "-r", path), problem));
+        var at = path.LastIndexOf(agent.NodeName, StringComparison.Ordinal);
+        if (at > 0 && ConsulName().IsMatch(path[..at]) && !path.AsSpan().ContainsAny(@"*?[\"))
+            OtherAgentsFiles = $"{path[..at]}*{path[(at + agent.NodeName.Length)..]}/*";
     }
 
     /// <summary>A directory such as <c>consul</c>, <c>consul.d</c> or <c>consul-server1</c>, or one below it.</summary>

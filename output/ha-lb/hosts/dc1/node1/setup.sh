@@ -25,8 +25,8 @@ done <<'END'
 0640 root:consul /etc/consul/service-local-node-exporter.json
 0644 root:root /usr/lib/systemd/system/consul-server.service
 END
-runuser -u consul -g consul -- test -w /data/consul/data || { echo 'The agent cannot write to /data/consul/data. Mount its disk, or give it to consul.' >&2; exit 1; }
-runuser -u consul -g consul -- test -w /data/consul/log || { echo 'The agent cannot write to /data/consul/log. Give it to consul.' >&2; exit 1; }
+runuser -u consul -g consul -- test -w /data/consul/data || { echo 'The agent cannot write to /data/consul/data. Mount its disk, or give it to consul. That user must also be able to enter its parents.' >&2; exit 1; }
+runuser -u consul -g consul -- test -w /data/consul/log || { echo 'The agent cannot write to /data/consul/log. Give it to consul. That user must also be able to enter its parents.' >&2; exit 1; }
 
 systemctl enable --quiet --now consul-server.service
 for second in $(seq 120); do # Wait until the agent listens, unless systemd isn't running, as in an image.

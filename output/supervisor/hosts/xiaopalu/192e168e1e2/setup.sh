@@ -26,8 +26,8 @@ END
 for path in /opt/app /opt/app/consul; do # A strict umask closes new directories. Those of others stay as they are.
     [ ! -O "$path" ] || [ ! -G "$path" ] || find -H "$path" ! -type d | grep -qvxFf $record.copied || chmod go+rx "$path"
 done
-runuser -u consul -g consul -- test -w /data/data/consul || { echo 'The agent cannot write to /data/data/consul. Mount its disk, or give it to consul.' >&2; exit 1; }
 runuser -u consul -g consul -- test -r /opt/app/consul/config || { echo 'The agent cannot read /opt/app/consul/config. Open it and its parents to consul.' >&2; exit 1; }
+runuser -u consul -g consul -- test -w /data/data/consul || { echo 'The agent cannot write to /data/data/consul. Mount its disk, or give it to consul. That user must also be able to enter its parents.' >&2; exit 1; }
 
 if ! [ -e "/proc/$(supervisorctl pid consul)/exe" ]; then
     supervisorctl update consul
