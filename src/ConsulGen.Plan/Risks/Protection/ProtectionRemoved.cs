@@ -18,6 +18,9 @@ internal sealed class ProtectionRemoved : RiskRule
         /// <summary>Replaces the consequence if only clients lose it, because the servers protect the data.</summary>
         public string? ForClients { get; init; }
 
+        /// <summary>The keys that decide it inside a mapping of <see cref="Keys"/>, if they aren't among them.</summary>
+        public string[] NestedKeys { get; init; } = [];
+
         /// <summary>The severity if a server loses it.</summary>
         public Severity ForServers { get; init; } = Severity.Warning;
     }
@@ -33,6 +36,7 @@ internal sealed class ProtectionRemoved : RiskRule
         {
             ForClients = "allow requests to the agent's own endpoints without a token, such as to remove a service.",
             ForServers = Severity.Error,
+            NestedKeys = ["default_policy", "enabled"],
         },
         new(
             ["acl.down_policy", "acl_down_policy"],
@@ -73,7 +77,10 @@ internal sealed class ProtectionRemoved : RiskRule
             (old, next) =>
                 old.Ports.GrpcTls.IsOpen && next.Ports.GrpcTls.IsOpen && StopsVerifying(old, next, TlsSettings.Grpc),
             "accept gRPC connections without a client certificate."
-        ),
+        )
+        {
+            NestedKeys = ["verify_incoming"],
+        },
         new(
             ["tls", "verify_outgoing"],
             Loses(a => RpcTls.FromAgent(a).RequiresTls),
@@ -128,7 +135,10 @@ internal sealed class ProtectionRemoved : RiskRule
             Gains(a => TurnsOff(a, "systemd.Install.WantedBy") || TurnsOff(a, "supervisor.autostart")),
             "stay down after a reboot."
         ),
-        new(["services"], Gains(SharesUpstream), "let other machines call an upstream in the name of their service."),
+        new(["services"], Gains(SharesUpstream), "let other machines call an upstream in the name of their service.")
+        {
+            NestedKeys = ["local_bind_address"],
+        },
         new(
             ["backup"],
             Gains(a => a.ActiveBackup?.Dir.Split('/') is ["", "tmp" or "run" or "dev", ..]),
@@ -211,10 +221,20 @@ internal sealed class ProtectionRemoved : RiskRule
         return protection.IsLost(predecessor, agent)
             || (!pair.IsSuccession && protection.Keys.Any(IsOwn) && IsMissing(protection, agent, running, pairs));
 
-        // A host's own mapping, such as `tls`, can be about something else.
-        bool IsOwn(string key) =>
-            FindSetting(agent, key) is { Origin.Level.Kind: LevelKind.Host } setting and not MapValue
-            && !pairs.IsInherited(setting.Span);
+        bool IsOwn(string key) => HasOwnValue(FindSetting(agent, key), decides: true);
+
+        // A host's own mapping, such as `tls`, can also be about something else.
+        bool HasOwnValue(Value? value, bool decides) =>
+            value switch
+            {
+                MapValue map => map.Entries.Any(entry => HasOwnValue(entry.Value, Decides(entry.Key))),
+                ListValue list when list.Items.Any(item => item is MapValue) => list.Items.Any(
+                    item => HasOwnValue(item, decides: false)
+                ),
+                _ => decides && value is { Origin.Level.Kind: LevelKind.Host } && !pairs.IsInherited(value.Span),
+            };
+
+        bool Decides(string key) => protection.Keys.Contains(key) || protection.NestedKeys.Contains(key);
     }
 
     /// <summary>
