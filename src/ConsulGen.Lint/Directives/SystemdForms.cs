@@ -22,6 +22,22 @@ internal static partial class SystemdForms
         + "TTOU URG USR1 USR2 VTALRM WINCH XCPU XFSZ"
     ).Split(' ');
 
+    /// <summary>The errors of Linux. Source: errno(3).</summary>
+    private static readonly string[] Errors = (
+        "E2BIG EACCES EADDRINUSE EADDRNOTAVAIL EADV EAFNOSUPPORT EAGAIN EALREADY EBADE EBADF EBADFD EBADMSG EBADR "
+        + "EBADRQC EBADSLT EBFONT EBUSY ECANCELED ECHILD ECHRNG ECOMM ECONNABORTED ECONNREFUSED ECONNRESET EDEADLK "
+        + "EDEADLOCK EDESTADDRREQ EDOM EDOTDOT EDQUOT EEXIST EFAULT EFBIG EHOSTDOWN EHOSTUNREACH EHWPOISON EIDRM "
+        + "EILSEQ EINPROGRESS EINTR EINVAL EIO EISCONN EISDIR EISNAM EKEYEXPIRED EKEYREJECTED EKEYREVOKED EL2HLT "
+        + "EL2NSYNC EL3HLT EL3RST ELIBACC ELIBBAD ELIBEXEC ELIBMAX ELIBSCN ELNRNG ELOOP EMEDIUMTYPE EMFILE EMLINK "
+        + "EMSGSIZE EMULTIHOP ENAMETOOLONG ENAVAIL ENETDOWN ENETRESET ENETUNREACH ENFILE ENOANO ENOBUFS ENOCSI "
+        + "ENODATA ENODEV ENOENT ENOEXEC ENOKEY ENOLCK ENOLINK ENOMEDIUM ENOMEM ENOMSG ENONET ENOPKG ENOPROTOOPT "
+        + "ENOSPC ENOSR ENOSTR ENOSYS ENOTBLK ENOTCONN ENOTDIR ENOTEMPTY ENOTNAM ENOTRECOVERABLE ENOTSOCK ENOTSUP "
+        + "ENOTTY ENOTUNIQ ENXIO EOPNOTSUPP EOVERFLOW EOWNERDEAD EPERM EPFNOSUPPORT EPIPE EPROTO EPROTONOSUPPORT "
+        + "EPROTOTYPE ERANGE EREMCHG EREMOTE EREMOTEIO ERESTART ERFKILL EROFS ESHUTDOWN ESOCKTNOSUPPORT ESPIPE ESRCH "
+        + "ESRMNT ESTALE ESTRPIPE ETIME ETIMEDOUT ETOOMANYREFS ETXTBSY EUCLEAN EUNATCH EUSERS EWOULDBLOCK EXDEV "
+        + "EXFULL"
+    ).Split(' ');
+
     public static ValueForm? Find(string name) =>
         name switch
         {
@@ -40,8 +56,11 @@ internal static partial class SystemdForms
             {
                 HasParts = true,
             },
-            "cpus" => new(Cpus().IsMatch, "numbers and ranges, such as `0-3 8`"),
-            "errno" => new(Errno().IsMatch, "an error's name, such as `EPERM`"),
+            "cpus" => new(AreCpus, "numbers and rising ranges, such as `0-3 8`"),
+            "errno" => new(IsError, "an error's name, such as `EPERM`")
+            {
+                Repair = text => [Suggestion.For(text, Errors)],
+            },
             "exit-status" => new(ExitStatus().IsMatch, "the name of an exit status, such as `TEMPFAIL`"),
             "limits" => CreateLimits(ParseInteger, $"`infinity`, or a whole number without a unit. {Ordered}"),
             "mode" => new(Mode().IsMatch, "an octal mode, such as `0750`"),
@@ -166,6 +185,13 @@ internal static partial class SystemdForms
         return ParseInteger(text) is >= 1 and <= 64 || Signals.Contains(name) || RealTimeSignal().IsMatch(name);
     }
 
+    private static bool IsError(string text) =>
+        ParseInteger(text) is >= 1 and <= 4095 || Errors.Contains(text, StringComparer.OrdinalIgnoreCase);
+
+    private static bool AreCpus(string text) =>
+        Cpus().IsMatch(text)
+        && !text.Split(' ', ',').Any(range => range.Split('-') is [var a, var b] && ParseInteger(a) > ParseInteger(b));
+
     private static bool IsNetwork(string text) =>
         text.Split('/') switch
         {
@@ -227,9 +253,6 @@ internal static partial class SystemdForms
 
     [GeneratedRegex(@"^,*((?>\+?[0-9]+(-[0-9]+)?)[ ,]*)+\z")]
     private static partial Regex Cpus();
-
-    [GeneratedRegex(@"^([eE][A-Za-z0-9]{2,}|\+?[1-9][0-9]{0,3})\z")]
-    private static partial Regex Errno();
 
     [GeneratedRegex(@"^(?!SIG[A-Z0-9]+\z)[A-Z][A-Z_]+\z")]
     private static partial Regex ExitStatus();
