@@ -199,8 +199,25 @@ public sealed class ImportVerification
         static Value JoinChecks(Value value) =>
             value is MapValue map
                 ? ConfigMerge.CollectDefinitions(RemoveDefault(map), "check", "checks")
-                    .Select(e => e.Key is "connect" or "sidecar_service" ? JoinChecks(e.Value) : e.Value)
+                    .Select(NormalizePart)
                 : value;
+
+        static Value NormalizePart(Entry part) =>
+            part switch
+            {
+                { Key: "connect" or "sidecar_service" } => JoinChecks(part.Value),
+                { Key: "checks", Value: ListValue list } => list.With([.. list.Items.Select(RemoveCheckDefaults)]),
+                _ => part.Value,
+            };
+
+        // Source: agent/checks/check.go. A check with `args` waits longer.
+        static Value RemoveCheckDefaults(Value value)
+        {
+            if (value is not MapValue check || (check["http"] ?? check["tcp"] ?? check["grpc"]) is null)
+                return value;
+            check = check.Text("method") == "GET" ? check.Without("method") : check;
+            return check.Text("timeout") == "10s" ? check.Without("timeout") : check;
+        }
 
         static MapValue RemoveDefault(MapValue service) =>
             service.Flag("enable_tag_override") is false ? service.Without("enable_tag_override") : service;

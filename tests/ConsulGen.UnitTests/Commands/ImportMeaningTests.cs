@@ -122,6 +122,8 @@ public sealed class ImportMeaningTests : IDisposable
     [InlineData("connect { sidecar_service { checks = [%] } }", "", "", null)]
     [InlineData("#enable_tag_override = false", "#", "", null)]
     [InlineData("#enable_tag_override = true", "#", "", "services.shop.enable_tag_override is")]
+    [InlineData("check = %", "id = ", "timeout = \"10s\", id = ", null)]
+    [InlineData("check = %", "id = ", "timeout = \"2s\", id = ", "services.shop.checks[0].timeout is")]
     [InlineData("check = %", "10s", "20s", "services.shop.checks[0].interval is \"20s\" in the files")]
     [InlineData("#connect { sidecar_service {} }", "#", "", "services.shop.connect is")]
     public void verify_reports_only_what_consul_would_see(string keys, string old, string next, string? difference)
