@@ -75,6 +75,8 @@ internal static partial class AnsiblePlaybookVariables
         }
     }
 
+    public static bool HasPlaybookOrVariables(string directory) => HasVariables(directory) || HasPlaybook(directory);
+
     /// <summary>Each variable of each host that the inventory reads from an export, as JSON.</summary>
     private static HashSet<(string Name, string Host, string? Json)> ReadUsed(InventoryFiles inventory, string export)
     {

@@ -91,6 +91,21 @@ public sealed class AnsibleAgreementTests : IDisposable
     }
 
     [ConditionalFact("ansible-inventory")]
+    public void a_playbook_directory_needs_a_playbook_or_variables()
+    {
+        WriteFixedSources();
+        _scratch.Write("ansible/playbooks/site.yml", "- hosts: all\n");
+        WriteInventory("ansible_playbook_dir: ansible");
+
+        var refused = Consulgen("prepare", "x.yml");
+
+        Assert.NotEqual(0, refused.ExitCode);
+        Assert.Contains("ansible has no playbook, group_vars or host_vars", refused.Error, StringComparison.Ordinal);
+        WriteInventory("ansible_playbook_dir: ansible/playbooks");
+        Assert.Equal(0, Consulgen("prepare", "x.yml").ExitCode);
+    }
+
+    [ConditionalFact("ansible-inventory")]
     public void init_reads_several_sources_and_the_playbooks_variables()
     {
         WriteFixedSources();
