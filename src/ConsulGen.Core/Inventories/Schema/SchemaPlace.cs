@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using NJsonSchema;
 
 namespace ConsulGen.Core.Inventories;
@@ -9,6 +10,9 @@ internal sealed record SchemaPlace(ImmutableArray<string> Path, JsonSchema Schem
 {
     public const string AnyName = "NAME";
 
+    /// <summary>Each unknown key of an inventory searches the schema several times.</summary>
+    private static readonly ConditionalWeakTable<JsonSchema, List<SchemaPlace>> Lists = [];
+
     /// <summary>The path from its level. The search finds a key that only lower levels have in a trait first.</summary>
     public ImmutableArray<string> PathInLevel => Path is ["traits", _, _, ..] ? Path[2..] : Path;
 
@@ -16,7 +20,10 @@ internal sealed record SchemaPlace(ImmutableArray<string> Path, JsonSchema Schem
     /// Lists a schema and all keys below it, the nearest first, without the items of lists. If several keys share a
     /// definition, its own keys are listed only below the first.
     /// </summary>
-    public static IEnumerable<SchemaPlace> ListFrom(JsonSchema start)
+    public static IReadOnlyList<SchemaPlace> ListFrom(JsonSchema start) =>
+        Lists.GetOrAdd(start, static schema => [.. Walk(schema)]);
+
+    private static IEnumerable<SchemaPlace> Walk(JsonSchema start)
     {
         var expanded = new HashSet<JsonSchema>(ReferenceEqualityComparer.Instance);
         var waiting = new Queue<SchemaPlace>([new SchemaPlace([], start, null)]);

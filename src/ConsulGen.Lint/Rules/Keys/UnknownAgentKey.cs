@@ -126,13 +126,12 @@ internal sealed class UnknownAgentKey : DeclaredKeyRule
     /// <summary>The only key in the same block that has more words before or after the unknown one.</summary>
     private static string? FindLongerName(AgentKeyWalk.Visit visit)
     {
-        var names = AgentKeys
+        var keys = AgentKeys
             .Instance.GetChildren(visit.Prefix)
-            .Where(key => IsCurrent(key, visit.Version))
-            .Select(key => key.Name)
-            .Where(name => $"_{name}_".Contains($"_{visit.Entry.Key}_", StringComparison.Ordinal))
+            .Where(key => key.Name.Contains(visit.Entry.Key, StringComparison.Ordinal) && IsCurrent(key, visit.Version))
+            .Where(key => $"_{key.Name}_".Contains($"_{visit.Entry.Key}_", StringComparison.Ordinal))
             .ToList();
-        return names.Count == 1 ? names[0] : null;
+        return keys.Count == 1 ? keys[0].Name : null;
     }
 
     private static bool IsCurrent(AgentKey key, ConsulVersion version) =>
