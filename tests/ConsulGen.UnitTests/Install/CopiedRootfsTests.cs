@@ -70,16 +70,17 @@ public sealed class CopiedRootfsTests
     }
 
     [Theory]
-    [InlineData("/data/consul/${node_name}/config", "'/data/consul/*/config/*'")]
-    [InlineData("/data/consul-${node_name}", "'/data/consul-*/*'")]
+    [InlineData("/data/consul/${node_name}/config", "'s,^/data/consul/[^/]*/,/data/consul/s1/,'")]
+    [InlineData("/data/consul/${node_name}/dns1", "'s,^/data/consul/[^/]*/,/data/consul/s1/,'")]
+    [InlineData("/data/consul-${node_name}", "'s,^/data/consul-[^/]*/,/data/consul-s1/,'")]
     [InlineData("/data/${node_name}/consul", "")]
-    [InlineData("/data/consul/config", "")]
-    public void only_the_files_of_other_agents_keep_no_parent_closed(string directory, string pattern)
+    [InlineData("/data/consul/dns1", "")]
+    public void only_the_files_of_other_agents_keep_no_parent_closed(string directory, string renaming)
     {
         var script = Build($"consul: {{ config_dir: '{directory}' }}")[Setup];
 
         Assert.Contains("for path in /data", script, StringComparison.Ordinal);
-        Assert.Equal(pattern, Regex.Match(script, @" ! -path (\S+) \| grep").Groups[1].Value);
+        Assert.Equal(renaming, Regex.Match(script, @" -type d \| sed (\S+) \| grep").Groups[1].Value);
     }
 
     [Theory]

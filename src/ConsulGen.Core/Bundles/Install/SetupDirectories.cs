@@ -44,10 +44,10 @@ internal sealed partial class SetupDirectories
     public List<string> SharedParents { get; } = [];
 
     /// <summary>
-    /// A pattern of <c>find</c> for the configuration of the machine's other agents, which doesn't keep a shared parent
-    /// closed. Null unless the agent's name is a part of its <c>config_dir</c>.
+    /// A script for sed that turns the paths of the machine's other agents into ours, so that their files keep no
+    /// shared parent closed. Null unless a directory in <c>config_dir</c> is named after the agent.
     /// </summary>
-    public string? OtherAgentsFiles { get; private set; }
+    public string? RenameOtherAgents { get; private set; }
 
     /// <summary>The checks that the agent can use the directories that the script may leave alone.</summary>
     public List<SetupScript.Check> Checks { get; } = [];
@@ -159,9 +159,9 @@ internal sealed partial class SetupDirectories
             return;
         var problem = $"The agent cannot read {path}. Open it and its parents to {agent.Install.User}.";
         Checks.Insert(0, new(TestAsAgent(agent, "-r", path), problem));
-        var at = path.LastIndexOf(agent.NodeName, StringComparison.Ordinal);
-        if (at > 0 && ConsulName().IsMatch(path[..at]) && !path.AsSpan().ContainsAny(@"*?[\"))
-            OtherAgentsFiles = $"{path[..at]}*{path[(at + agent.NodeName.Length)..]}/*";
+        var named = Regex.Match(path + "/", $@"^(?=[\w./-]+\z)(.*[/-]){Regex.Escape(agent.NodeName)}/");
+        if (named.Groups[1].Value is var start && ConsulName().IsMatch(start))
+            RenameOtherAgents = $"s,^{start}[^/]*/,{named.Value},";
     }
 
     /// <summary>A directory such as <c>consul</c>, <c>consul.d</c> or <c>consul-server1</c>, or one below it.</summary>

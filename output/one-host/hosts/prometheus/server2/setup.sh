@@ -24,7 +24,7 @@ done <<'END'
 0644 root:root /usr/lib/systemd/system/consul-server2.service
 END
 for path in /data /data/consul /data/consul/server2; do # A strict umask closes new directories. Those of others stay as they are.
-    [ ! -O "$path" ] || [ ! -G "$path" ] || find -H "$path" ! -type d ! -path '/data/consul/*/config/*' | grep -qvxFf $record.copied || chmod go+rx "$path"
+    [ ! -O "$path" ] || [ ! -G "$path" ] || find -H "$path" ! -type d | sed 's,^/data/consul/[^/]*/,/data/consul/server2/,' | grep -qvxFf $record.copied || chmod go+rx "$path"
 done
 runuser -u consul -g consul -- test -r /data/consul/server2/config || { echo 'The agent cannot read /data/consul/server2/config. Open it and its parents to consul.' >&2; exit 1; }
 runuser -u consul -g consul -- test -w /data/consul/server2/data || { echo 'The agent cannot write to /data/consul/server2/data. Mount its disk, or give it to consul. That user must also be able to enter its parents.' >&2; exit 1; }
