@@ -18,9 +18,6 @@ internal sealed class ProtectionRemoved : RiskRule
         /// <summary>Replaces the consequence if only clients lose it, because the servers protect the data.</summary>
         public string? ForClients { get; init; }
 
-        /// <summary>The keys that decide it inside a mapping of <see cref="Keys"/>, if they aren't among them.</summary>
-        public string[] NestedKeys { get; init; } = [];
-
         /// <summary>The severity if a server loses it.</summary>
         public Severity ForServers { get; init; } = Severity.Warning;
     }
@@ -36,7 +33,6 @@ internal sealed class ProtectionRemoved : RiskRule
         {
             ForClients = "allow requests to the agent's own endpoints without a token, such as to remove a service.",
             ForServers = Severity.Error,
-            NestedKeys = ["default_policy", "enabled"],
         },
         new(
             ["acl.down_policy", "acl_down_policy"],
@@ -77,10 +73,7 @@ internal sealed class ProtectionRemoved : RiskRule
             (old, next) =>
                 old.Ports.GrpcTls.IsOpen && next.Ports.GrpcTls.IsOpen && StopsVerifying(old, next, TlsSettings.Grpc),
             "accept gRPC connections without a client certificate."
-        )
-        {
-            NestedKeys = ["verify_incoming"],
-        },
+        ),
         new(
             ["tls", "verify_outgoing"],
             Loses(a => RpcTls.FromAgent(a).RequiresTls),
@@ -135,10 +128,7 @@ internal sealed class ProtectionRemoved : RiskRule
             Gains(a => TurnsOff(a, "systemd.Install.WantedBy") || TurnsOff(a, "supervisor.autostart")),
             "stay down after a reboot."
         ),
-        new(["services"], Gains(SharesUpstream), "let other machines call an upstream in the name of their service.")
-        {
-            NestedKeys = ["local_bind_address"],
-        },
+        new(["services"], Gains(SharesUpstream), "let other machines call an upstream in the name of their service."),
         new(
             ["backup"],
             Gains(a => a.ActiveBackup?.Dir.Split('/') is ["", "tmp" or "run" or "dev", ..]),
@@ -198,7 +188,8 @@ internal sealed class ProtectionRemoved : RiskRule
         var changed = datacenter.Agents.Where(a => a.New?.Datacenter == datacenter.Name && !a.IsSame).ToList();
         foreach (var protection in Protections)
         {
-            var agents = changed.FindAll(agent => Lacks(protection, agent.Agent, datacenter.Old!, change.Pairs.Hosts));
+            var peers = new PlainPeers(datacenter.Old!, protection.Keys);
+            var agents = changed.FindAll(a => Lacks(protection, a.Agent, datacenter.Old!, change.Pairs.Hosts, peers));
             var hasServers = agents.Exists(agent => agent.Agent.IsServer);
             var consequence = hasServers ? protection.Consequence : protection.ForClients ?? protection.Consequence;
             if (agents.Count > 0)
@@ -213,28 +204,24 @@ internal sealed class ProtectionRemoved : RiskRule
     }
 
     /// <summary>A running host of its group excuses a new agent only for what that inherits.</summary>
-    private static bool Lacks(Protection protection, Agent agent, Datacenter running, HostPairs pairs)
+    private static bool Lacks(Protection protection, Agent agent, Datacenter running, HostPairs pairs, PlainPeers peers)
     {
         var pair = pairs.Find(agent);
         if (pair.Old is not Agent predecessor)
-            return IsMissing(protection, agent, running, pairs);
-        return protection.IsLost(predecessor, agent)
-            || (!pair.IsSuccession && protection.Keys.Any(IsOwn) && IsMissing(protection, agent, running, pairs));
+            return IsMissing(protection, agent, running, pairs) || DiffersFromPeer();
+        if (protection.IsLost(predecessor, agent))
+            return true;
+        // The hosts of a range share their lines.
+        if (pair.IsSuccession || pairs.FindSuccessor(predecessor)?.Span == agent.Span)
+            return false;
+        return (protection.Keys.Any(IsOwn) && IsMissing(protection, agent, running, pairs)) || DiffersFromPeer();
 
-        bool IsOwn(string key) => HasOwnValue(FindSetting(agent, key), decides: true);
+        bool DiffersFromPeer() => agent.IsManaged && peers.Find(agent) is { } peer && protection.IsLost(peer, agent);
 
-        // A host's own mapping, such as `tls`, can also be about something else.
-        bool HasOwnValue(Value? value, bool decides) =>
-            value switch
-            {
-                MapValue map => map.Entries.Any(entry => HasOwnValue(entry.Value, Decides(entry.Key))),
-                ListValue list when list.Items.Any(item => item is MapValue) => list.Items.Any(
-                    item => HasOwnValue(item, decides: false)
-                ),
-                _ => decides && value is { Origin.Level.Kind: LevelKind.Host } && !pairs.IsInherited(value.Span),
-            };
-
-        bool Decides(string key) => protection.Keys.Contains(key) || protection.NestedKeys.Contains(key);
+        // A host's own mapping, such as `tls`, can be about something else.
+        bool IsOwn(string key) =>
+            FindSetting(agent, key) is { Origin.Level.Kind: LevelKind.Host } setting and not MapValue
+            && !pairs.IsInherited(setting.Span);
     }
 
     /// <summary>
