@@ -190,7 +190,9 @@ internal static partial class SystemdForms
 
     private static bool AreCpus(string text) =>
         Cpus().IsMatch(text)
-        && !text.Split(' ', ',').Any(range => range.Split('-') is [var a, var b] && ParseInteger(a) > ParseInteger(b));
+        && text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries)
+            .Select(range => Array.ConvertAll(range.Split('-'), ParseInteger))
+            .All(ends => ends[0] <= ends[^1] && ends[^1] < 8192);
 
     private static bool IsNetwork(string text) =>
         text.Split('/') switch

@@ -33,7 +33,7 @@ public class DirectiveTableTests(ITestOutputHelper output)
         ("Service", "MemoryMax MemoryHigh MemoryLow MemorySwapMax", "4G|512M|80%|infinity|1.5G"),
         ("Service", "CPUQuota", "200%|12.5%"),
         ("Service", "CPUWeight IOWeight TasksMax", "100|5000"),
-        ("Service", "CPUAffinity AllowedCPUs", "0-3|0,2 4|12-13"),
+        ("Service", "CPUAffinity AllowedCPUs", "0-3|0,2 4|12-13|8191"),
         ("Service", "SystemCallErrorNumber", "EPERM|eacces|13|kill"),
         ("Service", "LimitNOFILE LimitNPROC", "65536|1024:4096|infinity"),
         ("Service", "LimitCORE LimitMEMLOCK LimitAS", "64M|infinity"),
