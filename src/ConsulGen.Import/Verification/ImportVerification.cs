@@ -199,25 +199,8 @@ public sealed class ImportVerification
         static Value JoinChecks(Value value) =>
             value is MapValue map
                 ? ConfigMerge.CollectDefinitions(RemoveDefault(map), "check", "checks")
-                    .Select(NormalizePart)
+                    .Select(e => e.Key is "connect" or "sidecar_service" ? JoinChecks(e.Value) : e.Value)
                 : value;
-
-        static Value NormalizePart(Entry part) =>
-            part switch
-            {
-                { Key: "connect" or "sidecar_service" } => JoinChecks(part.Value),
-                { Key: "checks", Value: ListValue list } => list.With([.. list.Items.Select(RemoveCheckDefaults)]),
-                _ => part.Value,
-            };
-
-        // Source: agent/checks/check.go. A check with `args` waits longer.
-        static Value RemoveCheckDefaults(Value value)
-        {
-            if (value is not MapValue check || (check["http"] ?? check["tcp"] ?? check["grpc"]) is null)
-                return value;
-            check = check.Text("method") == "GET" ? check.Without("method") : check;
-            return check.Text("timeout") == "10s" ? check.Without("timeout") : check;
-        }
 
         static MapValue RemoveDefault(MapValue service) =>
             service.Flag("enable_tag_override") is false ? service.Without("enable_tag_override") : service;
@@ -342,7 +325,7 @@ public sealed class ImportVerification
         {
             var previous = before[key];
             var becomes = after[key];
-            if (IsSame(path + key, previous, becomes, agent))
+            if (IsSame(path + key, previous, becomes, agent) || (path == "check." && IsDefaultOfCheck(key)))
                 continue;
             if (previous is MapValue a && becomes is MapValue b)
                 Compare($"{name}{key}.", $"{path}{key}.", a, b, agent);
@@ -352,6 +335,12 @@ public sealed class ImportVerification
             else
                 Add(agent, name + key, previous, becomes);
         }
+
+        // Source: agent/checks/check.go. A check with `args` waits longer.
+        bool IsDefaultOfCheck(string key) =>
+            (before[key] is null || after[key] is null)
+            && (key, before.Text(key) ?? after.Text(key)) is ("method", "GET") or ("timeout", "10s")
+            && (after["http"] ?? after["tcp"] ?? after["grpc"]) is not null;
 
         // Empty if the lists have different lengths.
         static List<(MapValue, MapValue)> Pair(Value? old, Value? next) =>
