@@ -54,12 +54,12 @@ internal static partial class AnsiblePlaybookVariables
     )
     {
         var home = InventoryInput.DirectoryOf(input.Span.Source!.Location);
-        foreach (var directory in input.IsDecided ? [] : FindDirectories(input, home))
+        foreach (var directory in IsDecided(input) ? [] : FindDirectories(input, home))
         {
             var subject = directory == "." ? "in the current directory" : $"in {directory}";
             var path = YamlWriter.Word(LocalPath.GetRelativePath(home, directory));
-            var help = $"If your playbooks use them, add `{AnsibleInput.PlaybookKey}: {path}` to `deploy` in "
-                + $"{input.Span.Path}. Otherwise, add `{AnsibleInput.PlaybookKey}: false`.";
+            var help = $"If your playbooks use them, set `{AnsibleInput.PlaybookKey}: {path}` in `deploy` of "
+                + $"{input.Span.Path}. Otherwise, set `{AnsibleInput.PlaybookKey}: false`.";
             var other = AnsibleExport.List(input with { PlaybookDirectory = directory }, vaultPasswordFile, context);
             if (other.ExitCode != 0)
                 throw new DeployException(
@@ -75,7 +75,11 @@ internal static partial class AnsiblePlaybookVariables
         }
     }
 
-    public static bool HasPlaybookOrVariables(string directory) => HasVariables(directory) || HasPlaybook(directory);
+    /// <summary>A directory with neither a playbook nor variables can be the wrong one, and decides nothing.</summary>
+    private static bool IsDecided(AnsibleInput input) =>
+        AnsibleSources.FindPlaybookDirectory(input) is { } directory
+            ? HasVariables(directory) || HasPlaybook(directory)
+            : input.IsDecided;
 
     /// <summary>Each variable of each host that the inventory reads from an export, as JSON.</summary>
     private static HashSet<(string Name, string Host, string? Json)> ReadUsed(InventoryFiles inventory, string export)
@@ -143,6 +147,6 @@ internal static partial class AnsiblePlaybookVariables
     [GeneratedRegex(@"\A(?>\s+|#.*|---|%.*)*[-\[]")]
     private static partial Regex StartOfList();
 
-    [GeneratedRegex(@"\b(hosts|import_playbook)[""']?:")]
+    [GeneratedRegex(@"\b(hosts|import_playbook)[""']? *:")]
     private static partial Regex PlayKey();
 }

@@ -47,18 +47,15 @@ internal sealed class AnsibleSources
             .Distinct();
 
     /// <summary>The full path of <c>deploy.ansible_playbook_dir</c>. Null if the inventory names none.</summary>
-    /// <exception cref="InputException">It is the wrong one, which Ansible would ignore.</exception>
+    /// <exception cref="InputException">It doesn't exist, which Ansible would ignore.</exception>
     public static string? FindPlaybookDirectory(AnsibleInput input)
     {
         if (input.PlaybookDirectory is not { } written)
             return null;
         var path = UserPath.ExpandHome(written);
-        var help = $"Correct `deploy.{AnsibleInput.PlaybookKey}`.";
-        if (!Directory.Exists(path))
-            throw new InputException($"{path} is no directory. {help}");
-        return AnsiblePlaybookVariables.HasPlaybookOrVariables(path)
+        return Directory.Exists(path)
             ? Path.GetFullPath(path)
-            : throw new InputException($"{path} has no playbook, group_vars or host_vars. {help}");
+            : throw new InputException($"{path} is no directory. Correct `deploy.{AnsibleInput.PlaybookKey}`.");
     }
 
     /// <summary>The files that have changed since a commit, and that no export has read since.</summary>

@@ -91,18 +91,18 @@ public sealed class AnsibleAgreementTests : IDisposable
     }
 
     [ConditionalFact("ansible-inventory")]
-    public void a_playbook_directory_needs_a_playbook_or_variables()
+    public void a_directory_without_a_playbook_or_variables_decides_nothing()
     {
         WriteFixedSources();
-        _scratch.Write("ansible/playbooks/site.yml", "- hosts: all\n");
+        _scratch.Write("ansible/playbooks/site.yml", "- hosts : all\n");
         WriteInventory("ansible_playbook_dir: ansible");
+        Assert.Equal(0, Consulgen("prepare", "x.yml").ExitCode);
 
+        _scratch.Write("ansible/playbooks/group_vars/web.yml", "rack: r2");
         var refused = Consulgen("prepare", "x.yml");
 
-        Assert.NotEqual(0, refused.ExitCode);
-        Assert.Contains("ansible has no playbook, group_vars or host_vars", refused.Error, StringComparison.Ordinal);
-        WriteInventory("ansible_playbook_dir: ansible/playbooks");
-        Assert.Equal(0, Consulgen("prepare", "x.yml").ExitCode);
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("set `ansible_playbook_dir: ansible/playbooks`", refused.Error, StringComparison.Ordinal);
     }
 
     [ConditionalFact("ansible-inventory")]
