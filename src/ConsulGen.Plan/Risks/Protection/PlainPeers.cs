@@ -7,29 +7,34 @@ namespace ConsulGen.Plan;
 /// Finds the running agent that shows what a new one would have without its own lines for some keys. That also works
 /// if such a line is a preset or a <c>null</c>, which the resolved settings don't show.
 /// </summary>
-internal sealed class PlainPeers(Datacenter running, string[] keys)
+internal sealed class PlainPeers(DatacenterChange change, string[] keys)
 {
     private readonly List<string> _sections = [.. keys.Select(key => new KeyPath(key).Root).Distinct()];
 
-    private ILookup<(bool IsServer, string Levels), Agent> PlainAgents =>
-        field ??= running
-            .Servers.Concat(running.Clients)
-            .Where(agent => !HasOwnLine(agent))
-            .ToLookup(agent => (agent.IsServer, NameLevels(agent)));
+    private ILookup<(bool IsServer, string Levels), Agent> RunningAgents =>
+        field ??= change
+            .Old!.Servers.Concat(change.Old.Clients)
+            .ToLookup(agent => (agent.IsServer, string.Join('\n', ListLevels(agent))));
+
+    /// <summary>The levels above hosts that have running agents. The lines of all others are an agent's own.</summary>
+    private HashSet<LevelName> SharedLevels =>
+        field ??=
+        [
+            .. change
+                .Agents.Where(agent => agent is { Old: not null, New: not null })
+                .SelectMany(agent => ListLevels(agent.Agent))
+                .Where(level => level.Kind != LevelKind.Host),
+        ];
 
     /// <summary>Null if the agent has no such line, or if each agent that inherits the same has one.</summary>
     public Agent? Find(Agent agent)
     {
-        if (!HasOwnLine(agent))
+        var levels = ListLevels(agent).ToList();
+        if (levels.RemoveAll(level => !SharedLevels.Contains(level)) == 0)
             return null;
-        var levels = NameLevels(agent);
-        return PlainAgents[(agent.IsServer, levels)].Concat(PlainAgents[(true, levels)]).FirstOrDefault();
+        var shared = string.Join('\n', levels);
+        return RunningAgents[(agent.IsServer, shared)].Concat(RunningAgents[(true, shared)]).FirstOrDefault();
     }
-
-    private bool HasOwnLine(Agent agent) => ListLevels(agent).Any(level => level.Kind == LevelKind.Host);
-
-    private string NameLevels(Agent agent) =>
-        string.Join('\n', ListLevels(agent).Where(level => level.Kind != LevelKind.Host));
 
     /// <summary>The levels of an agent that have a line in the sections of the keys.</summary>
     private IEnumerable<LevelName> ListLevels(Agent agent)

@@ -188,7 +188,7 @@ internal sealed class ProtectionRemoved : RiskRule
         var changed = datacenter.Agents.Where(a => a.New?.Datacenter == datacenter.Name && !a.IsSame).ToList();
         foreach (var protection in Protections)
         {
-            var peers = new PlainPeers(datacenter.Old!, protection.Keys);
+            var peers = new PlainPeers(datacenter, protection.Keys);
             var agents = changed.FindAll(a => Lacks(protection, a.Agent, datacenter.Old!, change.Pairs.Hosts, peers));
             var hasServers = agents.Exists(agent => agent.Agent.IsServer);
             var consequence = hasServers ? protection.Consequence : protection.ForClients ?? protection.Consequence;
