@@ -1,8 +1,8 @@
 namespace ConsulGen.Tests.Support;
 
 /// <summary>
-/// Runs a command in another directory. The whole process shares the current directory, so tests that change or read it
-/// have the attribute <c>[Collection(CurrentDirectory.Name)]</c>, and run one after the other.
+/// Runs a command in another directory. The whole process shares the current directory, so a test that changes it must
+/// be in a collection that runs alone: <see cref="Name"/> in the unit tests, and <c>OneAtATime</c> in the others.
 /// </summary>
 public static class CurrentDirectory
 {

@@ -1,7 +1,9 @@
+using ConsulGen.Tests.Consumers;
+
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>Links that lead out of a repository, pipes and devices in places where a job reads files.</summary>
-[Collection(CurrentDirectory.Name)]
+[Collection(nameof(OneAtATime))]
 public sealed class LinkTests : IDisposable
 {
     private const string Inventory =

@@ -1,7 +1,9 @@
+using ConsulGen.Tests.Consumers;
+
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>Users' texts never control a terminal or a CI runner.</summary>
-[Collection(CurrentDirectory.Name)]
+[Collection(nameof(OneAtATime))]
 public sealed class TerminalOutputTests : IDisposable
 {
     private const string Hosts =

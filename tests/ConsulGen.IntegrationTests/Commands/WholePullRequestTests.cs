@@ -4,7 +4,6 @@ using ConsulGen.Tests.Consumers;
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>The gates see the committed bundle, the committed secrets, the date, and their own settings.</summary>
-/// <remarks>They run alone, because <c>secrets</c> in other tests would obey the current directory's pin.</remarks>
 [Collection(nameof(OneAtATime))]
 [SuppressMessage("Globalization", "CA1307", Justification = "xunit compares text ordinally.")]
 public sealed class WholePullRequestTests : IDisposable

@@ -19,6 +19,26 @@ public sealed class ThreadTests
         Assert.DoesNotContain(fields, field => lazyTypes.Any(field.FieldType.IsAssignableTo));
     }
 
+    /// <summary>xunit ignores the definition of a collection in another project, and runs it beside the rest.</summary>
+    [Theory]
+    [InlineData("tests/ConsulGen.UnitTests")]
+    [InlineData("tests/ConsulGen.IntegrationTests")]
+    public void a_test_that_changes_the_current_directory_runs_alone(string project)
+    {
+        var files = Directory
+            .GetFiles(Repository.PathOf(project), "*.cs", SearchOption.AllDirectories)
+            .ToDictionary(path => path, File.ReadAllText);
+        var alone = files
+            .Values.Select(code => Regex.Match(code, @"\[CollectionDefinition\((.+), DisableParallelization = true"))
+            .Where(definition => definition.Success)
+            .Select(definition => $"[Collection({definition.Groups[1].Value})]")
+            .ToList();
+        var changing = files.Where(file => Regex.IsMatch(file.Value, @"CurrentDirectory(\.Run\(|\(\w| = )")).ToList();
+
+        Assert.NotEmpty(changing);
+        Assert.Empty(changing.Where(file => !alone.Exists(file.Value.Contains)).Select(file => file.Key));
+    }
+
     [Fact]
     public void the_first_action_decides_the_error_even_if_it_fails_last()
     {
