@@ -47,7 +47,7 @@ internal sealed partial class SetupDirectories
     /// A script for sed that turns the paths of the machine's other agents into ours, so that their files keep no
     /// shared parent closed. Null unless a directory in <c>config_dir</c> is named after the agent.
     /// </summary>
-    public string? RenameOtherAgents { get; private set; }
+    public string? OtherAgentsAsOurs { get; private set; }
 
     /// <summary>The checks that the agent can use the directories that the script may leave alone.</summary>
     public List<SetupScript.Check> Checks { get; } = [];
@@ -63,6 +63,19 @@ internal sealed partial class SetupDirectories
     private static string TestAsAgent(Agent agent, string test, string path) =>
         $"runuser -u {Shell.Word(agent.Install.User)} -g {Shell.Word(agent.Install.Group)} -- test {test} "
         + Shell.Word(path);
+
+    /// <summary>The name can be a whole directory, as in <c>/data/consul/s1/</c>, or end one after a dash.</summary>
+    private static string? ReplaceOtherNames(string directory, string name)
+    {
+        var separator = Math.Max(
+            directory.LastIndexOf($"/{name}/", StringComparison.Ordinal),
+            directory.LastIndexOf($"-{name}/", StringComparison.Ordinal)
+        );
+        var start = directory[..(separator + 1)];
+        return ConsulName().IsMatch(start) && PlainPath().IsMatch(directory)
+            ? $"s,^{start}[^/]*/,{start}{name}/,"
+            : null;
+    }
 
     private static string ParentOf(string path) => path[..path.LastIndexOf('/')];
 
@@ -159,10 +172,12 @@ internal sealed partial class SetupDirectories
             return;
         var problem = $"The agent cannot read {path}. Open it and its parents to {agent.Install.User}.";
         Checks.Insert(0, new(TestAsAgent(agent, "-r", path), problem));
-        var named = Regex.Match(path + "/", $@"^(?=[\w./-]+\z)(.*[/-]){Regex.Escape(agent.NodeName)}/");
-        if (named.Groups[1].Value is var start && ConsulName().IsMatch(start))
-            RenameOtherAgents = $"s,^{start}[^/]*/,{named.Value},";
+        OtherAgentsAsOurs = ReplaceOtherNames(path + "/", agent.NodeName);
     }
+
+    /// <summary>A path that needs no escaping in a script for sed.</summary>
+    [GeneratedRegex(@"^[\w./-]+\z")]
+    private static partial Regex PlainPath();
 
     /// <summary>A directory such as <c>consul</c>, <c>consul.d</c> or <c>consul-server1</c>, or one below it.</summary>
     [GeneratedRegex(@"/consul(?!-template)(?:[-_./0-9]|\z)")]

@@ -23,7 +23,7 @@ done <<'END'
 0640 root:consul /data/consul/server3/config/secrets.json
 0644 root:root /usr/lib/systemd/system/consul-server3.service
 END
-for path in /data /data/consul /data/consul/server3; do # A strict umask closes new directories. Those of others stay as they are.
+for path in /data /data/consul /data/consul/server3; do # A strict umask closes new directories. Those of others stay as they are. sed lets other agents' files count as ours.
     [ ! -O "$path" ] || [ ! -G "$path" ] || find -H "$path" ! -type d | sed 's,^/data/consul/[^/]*/,/data/consul/server3/,' | grep -qvxFf $record.copied || chmod go+rx "$path"
 done
 runuser -u consul -g consul -- test -r /data/consul/server3/config || { echo 'The agent cannot read /data/consul/server3/config. Open it and its parents to consul.' >&2; exit 1; }
