@@ -26,7 +26,7 @@ internal sealed class ProtectionRemoved : RiskRule
     [
         // acl-loosened reports servers that disable ACLs.
         new(
-            ["acl", "acl_default_policy"],
+            ["acl", "acl_default_policy", "acl.default_policy"],
             (old, next) => old.Acl.DeniesByDefault && !next.Acl.DeniesByDefault && (next.Acl.IsOn || !next.IsServer),
             "allow every request that no ACL rule denies, even without a token."
         )
@@ -188,8 +188,8 @@ internal sealed class ProtectionRemoved : RiskRule
         var changed = datacenter.Agents.Where(a => a.New?.Datacenter == datacenter.Name && !a.IsSame).ToList();
         foreach (var protection in Protections)
         {
-            var peers = new PlainPeers(datacenter, protection.Keys);
-            var agents = changed.FindAll(a => Lacks(protection, a.Agent, datacenter.Old!, change.Pairs.Hosts, peers));
+            var gaps = new ProtectionGaps(datacenter, change.Pairs.Hosts, protection.Keys, protection.IsLost);
+            var agents = changed.FindAll(agent => gaps.Includes(agent.Agent));
             var hasServers = agents.Exists(agent => agent.Agent.IsServer);
             var consequence = hasServers ? protection.Consequence : protection.ForClients ?? protection.Consequence;
             if (agents.Count > 0)
@@ -202,53 +202,6 @@ internal sealed class ProtectionRemoved : RiskRule
                 );
         }
     }
-
-    /// <summary>A running host of its group excuses a new agent only for what that inherits.</summary>
-    private static bool Lacks(Protection protection, Agent agent, Datacenter running, HostPairs pairs, PlainPeers peers)
-    {
-        var pair = pairs.Find(agent);
-        if (pair.Old is not Agent predecessor)
-            return IsMissing(protection, agent, running, pairs) || DiffersFromPeer();
-        if (protection.IsLost(predecessor, agent))
-            return true;
-        // The hosts of a range share their lines.
-        if (pair.IsSuccession || pairs.FindSuccessor(predecessor)?.Span == agent.Span)
-            return false;
-        return (protection.Keys.Any(IsOwn) && IsMissing(protection, agent, running, pairs)) || DiffersFromPeer();
-
-        bool DiffersFromPeer() => agent.IsManaged && peers.Find(agent) is { } peer && protection.IsLost(peer, agent);
-
-        // A host's own mapping, such as `tls`, can be about something else.
-        bool IsOwn(string key) =>
-            FindSetting(agent, key) is { Origin.Level.Kind: LevelKind.Host } setting and not MapValue
-            && !pairs.IsInherited(setting.Span);
-    }
-
-    /// <summary>
-    /// Whether an agent without a predecessor lacks a protection. If the agent has its own setting, one running agent
-    /// with the protection is enough to report that. If it inherits the setting, all of its peers must have the
-    /// protection.
-    /// </summary>
-    private static bool IsMissing(Protection protection, Agent agent, Datacenter running, HostPairs pairs)
-    {
-        if (!agent.IsManaged)
-            return false;
-        var peers = agent.IsServer || running.Clients.IsEmpty ? running.Servers : running.Clients;
-        var settings = protection.Keys.Select(key => FindSetting(agent, key));
-        if (settings.Any(setting => setting is { Span.Exists: true } && !pairs.IsInherited(setting.Span)))
-            return running.Servers.Concat(peers).Any(IsProtected);
-        return !peers.IsEmpty && peers.All(IsProtected);
-
-        bool IsProtected(Agent peer) => protection.IsLost(peer, agent);
-    }
-
-    private static Value? FindSetting(Agent agent, string key) =>
-        new KeyPath(key).Names switch
-        {
-            ["consul", .. var path] => agent.Install.Source.At(path),
-            ["services"] => agent.DeclaredServices,
-            var path => agent.Config.At(path) ?? agent.Settings.At(path),
-        };
 
     private static void ReportLostChecks(TopologyChange change, Report report)
     {
