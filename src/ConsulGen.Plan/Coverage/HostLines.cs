@@ -1,4 +1,5 @@
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -10,6 +11,18 @@ internal static class HostLines
     /// <summary>The origins of all keys and values that the author has written for these hosts.</summary>
     public static IEnumerable<Origin> List(IEnumerable<Host> hosts) =>
         hosts.SelectMany(ListBlocks).Distinct().SelectMany(ListOrigins);
+
+    /// <summary>The origins of the variables that these agents inherit.</summary>
+    public static IEnumerable<Origin> ListVariables(IEnumerable<Agent> agents)
+    {
+        var levels = new HashSet<Level>();
+        foreach (var agent in agents)
+            for (var level = agent.Sources.Entry?.Level; level is not null && levels.Add(level);)
+                level = level.Parent;
+        return levels
+            .Where(level => level.Label.Kind != LevelKind.Host)
+            .SelectMany(level => ListOrigins(level.Settings.Map("vars")));
+    }
 
     /// <summary>The hosts that have the key or the value at a position.</summary>
     public static IEnumerable<Host> FindHosts(Topology topology, SourceSpan span)

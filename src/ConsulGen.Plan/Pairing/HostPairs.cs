@@ -14,6 +14,7 @@ internal sealed partial class HostPairs
     private readonly Dictionary<string, Pair<Host>> _byNewPath = [];
     private readonly Dictionary<string, Host> _successors = [];
     private readonly Dictionary<Host, SortedSet<string>> _work = new(ReferenceEqualityComparer.Instance);
+    private readonly Lazy<ILookup<(string Datacenter, string Group), Host>> _oldGroups;
 
     public HostPairs(TopologyChange change)
     {
@@ -26,6 +27,7 @@ internal sealed partial class HostPairs
             Add(pair);
 
         var running = machines.Select(pair => pair.Old).OfType<Host>().ToLookup(host => (host.Datacenter, host.Role));
+        _oldGroups = new(() => running.SelectMany(all => all).ToLookup(host => (host.Datacenter, NameGroup(host))));
         var added = machines.Where(pair => pair.Old is null).Select(pair => pair.New!);
         foreach (var hosts in added.GroupBy(host => (host.Datacenter, host.Role)))
             foreach (var pair in PairAddedHosts([.. running[hosts.Key]], hosts).Where(pair => pair.New is not null))
@@ -55,6 +57,10 @@ internal sealed partial class HostPairs
 
     /// <summary>Whether a new host is in the group of an old one, or follows one that was.</summary>
     public bool AreInOneGroup(Host old, Host next) => NameGroup(old) == NameGroup(Find(next).Old ?? next);
+
+    /// <summary>The old hosts that are in one group with a new one.</summary>
+    public IEnumerable<Host> ListOldGroup(Host next) =>
+        _oldGroups.Value[(next.Datacenter, NameGroup(Find(next).Old ?? next))];
 
     /// <summary>The same machine in the new inventory, or the host that replaces it. Null if there is none.</summary>
     public Host? FindSuccessor(Host old) => _successors.GetValueOrDefault(old.BundlePath);
@@ -96,10 +102,13 @@ internal sealed partial class HostPairs
     private HashSet<SourceSpan> FindInheritedLines()
     {
         var hosts = _byNewPath.Values.Where(pair => pair.Relation == Relation.Same).Select(pair => pair.New!).ToList();
-        var ofLevels = HostLines.List(hosts).Where(origin => origin.Level?.Kind != LevelKind.Trait);
-        var ofServers = HostLines.List(hosts.Where(host => host.Role == Role.Server));
-        var ofClients = HostLines.List(hosts.Where(host => host.Role == Role.Client));
+        var ofLevels = List(hosts).Where(origin => origin.Level?.Kind != LevelKind.Trait);
+        var ofServers = List(hosts.FindAll(host => host.Role == Role.Server));
+        var ofClients = List(hosts.FindAll(host => host.Role == Role.Client));
         return [.. ofLevels.Concat(ofServers.Intersect(ofClients)).Select(origin => origin.Span)];
+
+        static IEnumerable<Origin> List(List<Host> some) =>
+            HostLines.List(some).Concat(HostLines.ListVariables(some.OfType<Agent>()));
     }
 
     private void Add(Pair<Host> pair)

@@ -1,12 +1,8 @@
 namespace ConsulGen.Core.Formats;
 
-/// <summary>Recognizes placeholders. A text that consists of one takes the type of its value.</summary>
-public static partial class PlaceholderSyntax
+/// <summary>Recognizes texts that consist of one placeholder, and so take the type of its value.</summary>
+internal static class PlaceholderSyntax
 {
-    /// <summary>The variables that a written value reads, such as <c>a</c> for <c>${vars.a.b}</c>.</summary>
-    public static IEnumerable<string> ListVariables(Value value) =>
-        value.HasPlaceholders ? value.Texts().SelectMany(text => VariableName().Matches(text), (_, m) => m.Value) : [];
-
     /// <summary>Whether the text is <c>${NAME}</c> and nothing else.</summary>
     public static bool IsWhole(string text) =>
         text.StartsWith("${", StringComparison.Ordinal) && text.IndexOf('}') == text.Length - 1;
@@ -22,7 +18,4 @@ public static partial class PlaceholderSyntax
 
     private static bool IsWholeOf(string text, string start) =>
         text.StartsWith(start, StringComparison.Ordinal) && IsWhole(text);
-
-    [GeneratedRegex(@"(?<=(?<!\$)\$\{vars\.)[^.}]+")]
-    private static partial Regex VariableName();
 }

@@ -1,19 +1,18 @@
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
 /// <summary>The agents of a datacenter that lose one protection, and the new ones that lack it.</summary>
-/// <param name="keys">The keys that decide about it.</param>
-/// <param name="hasMore">Whether the first agent has it, and the second one doesn't.</param>
-internal sealed class ProtectionGaps(
-    DatacenterChange change,
-    HostPairs pairs,
-    string[] keys,
-    Func<Agent, Agent, bool> hasMore
-)
+internal sealed class ProtectionGaps(DatacenterChange change, HostPairs pairs, Protection protection)
 {
-    private readonly PlainPeers _plainPeers = new(change, keys, hasMore);
+    private readonly PlainPeers _plainPeers = new(change, pairs, protection.Keys);
+    private readonly Dictionary<IEnumerable<Host>, ProtectionRange> _groups = new(ReferenceEqualityComparer.Instance);
+
+    private ProtectionRange Servers => field ??= new(protection, change.Old!.Servers);
+
+    private ProtectionRange Clients => field ??= new(protection, change.Old!.Clients);
 
     /// <summary>A running host of its group excuses a new agent only for what that inherits.</summary>
     public bool Includes(Agent agent)
@@ -21,13 +20,16 @@ internal sealed class ProtectionGaps(
         var pair = pairs.Find(agent);
         if (pair.Old is not Agent predecessor)
             return agent.IsManaged && IncludesFirstOfItsKind(agent);
-        if (hasMore(predecessor, agent))
+        if (protection.IsLost(predecessor, agent))
             return true;
         // The hosts of a range share their lines.
-        if (pair.IsSuccession || pairs.FindSuccessor(predecessor)?.Span == agent.Span || !agent.IsManaged)
+        var model = pairs.FindSuccessor(predecessor) as Agent ?? predecessor;
+        if (pair.IsSuccession || model.Span == agent.Span || !agent.IsManaged)
             return false;
-        return (_plainPeers.Find(agent) is { } plain && hasMore(plain, agent))
-            || (ListSettings(agent).Any(setting => IsOwnValue(setting, agent)) && AnyHasMore(agent));
+        var variables = protection.ListVariables(agent).Except(protection.ListVariables(model));
+        return (_plainPeers.Find(agent) is { } plain && protection.IsLost(plain, agent))
+            || (protection.ListSettings(agent).Any(IsOwnValue) && IsBehindAny(agent))
+            || IsBehindByVariable(agent, [.. variables], FindGroup);
     }
 
     /// <summary>
@@ -37,43 +39,44 @@ internal sealed class ProtectionGaps(
     private bool IncludesFirstOfItsKind(Agent agent)
     {
         var plain = _plainPeers.Find(agent);
-        if (plain is not null && hasMore(plain, agent))
+        if (plain is not null && protection.IsLost(plain, agent))
             return true;
-        if (ListSettings(agent).Any(setting => IsOwnValue(setting, agent) || ListOpenLines(setting).Any(IsNew)))
-            return AnyHasMore(agent);
-        return ListPeers(agent) is { IsEmpty: false } peers && peers.All(peer => hasMore(peer, agent));
+        if (protection.ListSettings(agent).SelectMany(ListOpenLines).Any(line => IsNew(line.Span)))
+            return IsBehindAny(agent);
+        return IsBehindByVariable(agent, [.. protection.ListVariables(agent).Where(IsNew)], FindPeers)
+            || FindPeers(agent).AllHaveMore(agent);
 
         // The plain peer has shown that the agent's own part of a mapping is harmless.
         IEnumerable<Value> ListOpenLines(Value setting) =>
             plain is not null && setting is MapValue ? setting.Leaves().Where(_plainPeers.IsShared) : [setting];
     }
 
+    /// <summary>
+    /// A written variable counts like a line. Ansible's export repeats the variables of a group for each host, so an
+    /// exported one is compared only with the hosts that can have the same group.
+    /// </summary>
+    /// <param name="variables">Those that decide about the protection, and that the agent doesn't inherit.</param>
+    private bool IsBehindByVariable(Agent agent, List<SourceSpan> variables, Func<Agent, ProtectionRange> findGroup)
+    {
+        if (variables.Count == 0)
+            return false;
+        return variables.TrueForAll(IsExported) ? findGroup(agent).AnyHasMore(agent) : IsBehindAny(agent);
+
+        bool IsExported(SourceSpan variable) =>
+            agent.Sources.Entry?.ListedVariables is not null
+            && Path.GetExtension(variable.Source?.Location) is not (".yml" or ".yaml");
+    }
+
+    private bool IsBehindAny(Agent agent) => Servers.AnyHasMore(agent) || FindPeers(agent).AnyHasMore(agent);
+
     /// <summary>A host's own mapping, such as <c>tls</c>, doesn't count, because it can be about other keys.</summary>
-    private bool IsOwnValue(Value setting, Agent agent)
-    {
-        var isOwnVariable = setting.Span.Via?.Host is not null && !PlainPeers.HasExportedVariables(agent);
-        var isOwnLine = setting.Origin.Level?.Kind == LevelKind.Host && IsNew(setting);
-        return setting is not MapValue && (isOwnVariable || isOwnLine);
-    }
+    private bool IsOwnValue(Value setting) =>
+        setting is { Origin.Level.Kind: LevelKind.Host } and not MapValue && IsNew(setting.Span);
 
-    private bool IsNew(Value line) => line.Span.Exists && !pairs.IsInherited(line.Span);
+    private bool IsNew(SourceSpan line) => line.Exists && !pairs.IsInherited(line);
 
-    private bool AnyHasMore(Agent agent) =>
-        change.Old!.Servers.Concat(ListPeers(agent)).Any(peer => hasMore(peer, agent));
+    private ProtectionRange FindPeers(Agent agent) => agent.IsServer || change.Old!.Clients.IsEmpty ? Servers : Clients;
 
-    private ImmutableArray<Agent> ListPeers(Agent agent) =>
-        agent.IsServer || change.Old!.Clients.IsEmpty ? change.Old!.Servers : change.Old.Clients;
-
-    private IEnumerable<Value> ListSettings(Agent agent)
-    {
-        return keys.Select(Find).OfType<Value>();
-
-        Value? Find(string key) =>
-            new KeyPath(key).Names switch
-            {
-                ["consul", .. var path] => agent.Install.Source.At(path),
-                ["services"] => agent.DeclaredServices,
-                var path => agent.Config.At(path) ?? agent.Settings.At(path),
-            };
-    }
+    private ProtectionRange FindGroup(Agent agent) =>
+        _groups.GetOrAdd(pairs.ListOldGroup(agent), hosts => new(protection, hosts.OfType<Agent>()));
 }

@@ -10,29 +10,18 @@ internal sealed class ProtectionRemoved : RiskRule
 {
     private const string Help = "Keep the old setting. If you don't need this protection, accept this risk in `risks`.";
 
-    /// <param name="Keys">The keys at which to report it.</param>
-    /// <param name="IsLost">Gets the old and the new agent.</param>
-    /// <param name="Consequence">Continues "3 agents in dc1 will".</param>
-    private sealed record Protection(string[] Keys, Func<Agent, Agent, bool> IsLost, string Consequence)
-    {
-        /// <summary>Replaces the consequence if only clients lose it, because the servers protect the data.</summary>
-        public string? ForClients { get; init; }
-
-        /// <summary>The severity if a server loses it.</summary>
-        public Severity ForServers { get; init; } = Severity.Warning;
-    }
-
     private static readonly ImmutableArray<Protection> Protections =
     [
         // acl-loosened reports servers that disable ACLs.
         new(
-            ["acl", "acl_default_policy", "acl.default_policy"],
+            ["acl", "acl_default_policy"],
             (old, next) => old.Acl.DeniesByDefault && !next.Acl.DeniesByDefault && (next.Acl.IsOn || !next.IsServer),
             "allow every request that no ACL rule denies, even without a token."
         )
         {
             ForClients = "allow requests to the agent's own endpoints without a token, such as to remove a service.",
             ForServers = Severity.Error,
+            InnerKeys = ["default_policy", "enabled"],
         },
         new(
             ["acl.down_policy", "acl_down_policy"],
@@ -61,34 +50,52 @@ internal sealed class ProtectionRemoved : RiskRule
             ["tls", "verify_incoming", "verify_incoming_rpc"],
             (old, next) => next.IsServer && StopsVerifying(old, next, TlsSettings.Rpc),
             "accept RPC connections without a client certificate."
-        ),
+        )
+        {
+            InnerKeys = ["verify", "verify_incoming"],
+        },
         new(
             ["tls", "verify_incoming", "verify_incoming_https"],
             (old, next) =>
                 old.Ports.Https.IsOpen && next.Ports.Https.IsOpen && StopsVerifying(old, next, TlsSettings.Https),
             "accept HTTPS requests without a client certificate."
-        ),
+        )
+        {
+            InnerKeys = ["verify", "verify_incoming"],
+        },
         new(
             ["tls"],
             (old, next) =>
                 old.Ports.GrpcTls.IsOpen && next.Ports.GrpcTls.IsOpen && StopsVerifying(old, next, TlsSettings.Grpc),
             "accept gRPC connections without a client certificate."
-        ),
+        )
+        {
+            InnerKeys = ["verify", "verify_incoming"],
+        },
         new(
             ["tls", "verify_outgoing"],
             Loses(a => RpcTls.FromAgent(a).RequiresTls),
             "no longer require TLS for connections to servers."
-        ),
+        )
+        {
+            InnerKeys = ["verify", "verify_outgoing"],
+        },
         new(
             ["tls", "verify_server_hostname"],
             Loses(a => a.Tls.VerifyServerHostname is not null),
             "accept the certificate of any client as that of a server."
-        ),
+        )
+        {
+            InnerKeys = ["verify", "verify_server_hostname"],
+        },
         new(
             ["tls", "tls_min_version"],
             (old, next) => TlsSettings.Interfaces.Any(side => MinorOfTls(next, side) < MinorOfTls(old, side)),
             "accept an older version of TLS."
-        ),
+        )
+        {
+            InnerKeys = ["tls_min_version"],
+        },
         new(
             ["ports.http", "addresses.http", "client_addr"],
             (old, next) => old.Ports.Https.IsOpen && !Listening.IsOpen(old, "http") && Listening.IsOpen(next, "http"),
@@ -128,13 +135,22 @@ internal sealed class ProtectionRemoved : RiskRule
             Gains(a => TurnsOff(a, "systemd.Install.WantedBy") || TurnsOff(a, "supervisor.autostart")),
             "stay down after a reboot."
         ),
-        new(["services"], Gains(SharesUpstream), "let other machines call an upstream in the name of their service."),
+        new(["services"], Gains(SharesUpstream), "let other machines call an upstream in the name of their service.")
+        {
+            InnerKeys = ["local_bind_address"],
+        },
         new(
             ["backup"],
             Gains(a => a.ActiveBackup?.Dir.Split('/') is ["", "tmp" or "run" or "dev", ..]),
             "save snapshots in a directory that a reboot empties."
-        ),
-        new(["backup"], (old, next) => next.IsServer && LosesBackups(old, next), "save or keep fewer snapshots."),
+        )
+        {
+            InnerKeys = ["dir"],
+        },
+        new(["backup"], (old, next) => next.IsServer && LosesBackups(old, next), "save or keep fewer snapshots.")
+        {
+            InnerKeys = ["every", "keep"],
+        },
         new(
             ["backup"],
             (old, next) => old.ActiveBackup is { After.IsEmpty: false } && next.ActiveBackup is { After.IsEmpty: true },
@@ -188,7 +204,7 @@ internal sealed class ProtectionRemoved : RiskRule
         var changed = datacenter.Agents.Where(a => a.New?.Datacenter == datacenter.Name && !a.IsSame).ToList();
         foreach (var protection in Protections)
         {
-            var gaps = new ProtectionGaps(datacenter, change.Pairs.Hosts, protection.Keys, protection.IsLost);
+            var gaps = new ProtectionGaps(datacenter, change.Pairs.Hosts, protection);
             var agents = changed.FindAll(agent => gaps.Includes(agent.Agent));
             var hasServers = agents.Exists(agent => agent.Agent.IsServer);
             var consequence = hasServers ? protection.Consequence : protection.ForClients ?? protection.Consequence;
