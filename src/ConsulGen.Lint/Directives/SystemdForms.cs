@@ -22,6 +22,17 @@ internal static partial class SystemdForms
         + "TTOU URG USR1 USR2 VTALRM WINCH XCPU XFSZ"
     ).Split(' ');
 
+    /// <summary>Source: <c>systemd-analyze exit-status</c>, and src/shared/exit-status.c of systemd.</summary>
+    private static readonly string[] ExitStatuses = (
+        "ADDRESS_FAMILIES APPARMOR BPF CACHE_DIRECTORY CANTCREAT CAPABILITIES CGROUP CHDIR CHOWN CHROOT CONFIG "
+        + "CONFIGURATION_DIRECTORY CONFIRM CPUAFFINITY CREDENTIALS DATAERR EXCEPTION EXEC FAILURE FDS GROUP "
+        + "INVALIDARGUMENT IOERR IOPRIO KEYRING KSM LIMITS LOGS_DIRECTORY MEMORY MEMORY_THP NAMESPACE NETWORK NICE "
+        + "NOHOST NOINPUT NOPERM NOPERMISSION NOTCONFIGURED NOTIMPLEMENTED NOTINSTALLED NOTRUNNING NOUSER "
+        + "NO_NEW_PRIVILEGES NUMA_POLICY OOM_ADJUST OSERR OSFILE PAM PERSONALITY PROTOCOL RUNTIME_DIRECTORY SECCOMP "
+        + "SECUREBITS SELINUX_CONTEXT SETSCHEDULER SETSID SIGNAL_MASK SMACK_PROCESS_LABEL SOFTWARE STATE_DIRECTORY "
+        + "STDERR STDIN STDOUT SUCCESS TEMPFAIL TIMERSLACK UNAVAILABLE USAGE USER"
+    ).Split(' ');
+
     /// <summary>The errors of Linux. Source: errno(3).</summary>
     private static readonly string[] Errors = (
         "E2BIG EACCES EADDRINUSE EADDRNOTAVAIL EADV EAFNOSUPPORT EAGAIN EALREADY EBADE EBADF EBADFD EBADMSG EBADR "
@@ -61,7 +72,10 @@ internal static partial class SystemdForms
             {
                 Repair = text => [Suggestion.For(text, Errors)],
             },
-            "exit-status" => new(ExitStatus().IsMatch, "the name of an exit status, such as `TEMPFAIL`"),
+            "exit-status" => new(ExitStatuses.Contains, "the name of an exit status, such as `TEMPFAIL`")
+            {
+                Repair = text => [Suggestion.For(text, ExitStatuses)],
+            },
             "limits" => CreateLimits(ParseInteger, $"`infinity`, or a whole number without a unit. {Ordered}"),
             "mode" => new(Mode().IsMatch, "an octal mode, such as `0750`"),
             "name" => new(HasValidSpecifiers, "a name"),
@@ -255,9 +269,6 @@ internal static partial class SystemdForms
 
     [GeneratedRegex(@"^,*((?>\+?[0-9]+(-[0-9]+)?)[ ,]*)+\z")]
     private static partial Regex Cpus();
-
-    [GeneratedRegex(@"^(?!SIG[A-Z0-9]+\z)[A-Z][A-Z_]+\z")]
-    private static partial Regex ExitStatus();
 
     [GeneratedRegex(@"^RT(MIN(\+[0-9]{1,2})?|MAX(-[0-9]{1,2})?)\z")]
     private static partial Regex RealTimeSignal();

@@ -47,7 +47,7 @@ public class DirectiveTableTests(ITestOutputHelper output)
         ("Service", "StandardOutput StandardError", "journal|append:/var/log/a|inherit"),
         ("Service", "SyslogFacility", "daemon|local3"),
         ("Service", "SyslogLevel LogLevelMax", "warning|info"),
-        ("Service", "SuccessExitStatus RestartPreventExitStatus", "1 143|SIGTERM"),
+        ("Service", "SuccessExitStatus RestartPreventExitStatus", "1 143|SIGTERM|TEMPFAIL CONFIG|OOM_ADJUST"),
         ("Service", "IPAddressAllow", "10.0.0.0/8 localhost|any"),
         ("Service", "RestrictAddressFamilies", "AF_INET AF_UNIX|~AF_PACKET"),
         ("Service", "SystemCallArchitectures", "native"),

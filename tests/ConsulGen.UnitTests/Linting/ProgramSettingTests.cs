@@ -18,6 +18,7 @@ public sealed class ProgramSettingTests
     [InlineData("Service: { StandardOutput: /var/log/consul.log }", "append:/var/log/consul.log")]
     [InlineData("Service: { KillSignal: sigint }", "SIGINT")]
     [InlineData("Service: { RuntimeDirectory: /run/consul }", "consul")]
+    [InlineData("Service: { SuccessExitStatus: TEMPFIAL }", "TEMPFAIL")]
     [InlineData("Service: { SystemCallErrorNumber: EPREM }", "EPERM")]
     [InlineData("Service: { RestartSec: 5mins }", "5min")]
     [InlineData("Service: { AmbientCapabilities: CAP_NET_BIND_SERVIC }", "CAP_NET_BIND_SERVICE")]
