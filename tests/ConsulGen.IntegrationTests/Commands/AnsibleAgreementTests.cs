@@ -1,6 +1,7 @@
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>ConsulGen reads the team's Ansible inventory as the real Ansible does.</summary>
+[Trait("Category", "Process")]
 public sealed class AnsibleAgreementTests : IDisposable
 {
     private static readonly string[] Hosts = ["web1", "web2", "web10", "db1", "db-2", "cache.eu", "a1"];

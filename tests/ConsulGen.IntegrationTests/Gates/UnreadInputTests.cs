@@ -4,6 +4,7 @@ namespace ConsulGen.Tests.Gates;
 
 /// <summary><c>check</c> is never green about a changed input that it hasn't read.</summary>
 [SuppressMessage("Globalization", "CA1307", Justification = "xunit compares text ordinally.")]
+[Trait("Category", "Process")]
 public sealed class UnreadInputTests : IDisposable
 {
     private const string Servers =
