@@ -12,10 +12,15 @@ internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
     {
         var paths = topology.Effects.Exposures.Where(e => e.Missing == Safeguard.Https).Select(e => e.Path).ToList();
         var leaking = paths.Where(path => !path.IsGrpc).Select(path => path.Span).ToHashSet();
+        // One line can give each host another address, so a leak on the network says nothing about the other hosts.
+        var indirect = paths
+            .Where(path => !path.IsGrpc && !Listening.IsOpen(path.Agent, "http"))
+            .Select(path => path.Span)
+            .ToHashSet();
 
         var open = topology.Agents.Where(agent =>
             Listening.IsOpen(agent, "http")
-            || (agent.Ports.Http.IsOpen && leaking.Contains(Listening.SpanOf(agent, "http")))
+            || (agent.Ports.Http.IsOpen && indirect.Contains(Listening.SpanOf(agent, "http")))
         );
         foreach (var group in open.GroupBy(agent => Listening.SpanOf(agent, "http").SpanOr(agent)))
         {
