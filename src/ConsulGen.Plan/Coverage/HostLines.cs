@@ -12,17 +12,8 @@ internal static class HostLines
     public static IEnumerable<Origin> List(IEnumerable<Host> hosts) =>
         hosts.SelectMany(ListBlocks).Distinct().SelectMany(ListOrigins);
 
-    /// <summary>The origins of the variables that these agents inherit.</summary>
-    public static IEnumerable<Origin> ListVariables(IEnumerable<Agent> agents)
-    {
-        var levels = new HashSet<Level>();
-        foreach (var agent in agents)
-            for (var level = agent.Sources.Entry?.Level; level is not null && levels.Add(level);)
-                level = level.Parent;
-        return levels
-            .Where(level => level.Label.Kind != LevelKind.Host)
-            .SelectMany(level => ListOrigins(level.Settings.Map("vars")));
-    }
+    /// <summary>The positions of all keys and values that a level sets itself, with its variables.</summary>
+    public static HashSet<SourceSpan> List(Level level) => [.. ListOrigins(level.Settings).Select(one => one.Span)];
 
     /// <summary>The hosts that have the key or the value at a position.</summary>
     public static IEnumerable<Host> FindHosts(Topology topology, SourceSpan span)

@@ -14,6 +14,7 @@ internal sealed partial class HostPairs
     private readonly Dictionary<string, Pair<Host>> _byNewPath = [];
     private readonly Dictionary<string, Host> _successors = [];
     private readonly Dictionary<Host, SortedSet<string>> _work = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Level, HashSet<SourceSpan>> _linesOfLevels = [];
     private readonly Lazy<ILookup<(string Datacenter, string Group), Host>> _oldGroups;
 
     public HostPairs(TopologyChange change)
@@ -36,8 +37,19 @@ internal sealed partial class HostPairs
 
     private HashSet<SourceSpan> InheritedLines => field ??= FindInheritedLines();
 
+    private HashSet<Level> RunningLevels => field ??= [.. _successors.Values.OfType<Agent>().SelectMany(ListLevels)];
+
     /// <summary>Whether a line of the new inventory is on a level that has running hosts.</summary>
     public bool IsInherited(SourceSpan line) => InheritedLines.Contains(line);
+
+    /// <summary>
+    /// Whether a new agent has a line or a variable from a group or a higher level that has running hosts, or from a
+    /// trait of such a level.
+    /// </summary>
+    public bool IsInheritedBy(Agent agent, SourceSpan line) =>
+        ListLevels(agent)
+            .SkipWhile(level => level.Label.Kind is LevelKind.Host or LevelKind.Trait || !RunningLevels.Contains(level))
+            .Any(level => _linesOfLevels.GetOrAdd(level, _ => HostLines.List(level)).Contains(line));
 
     /// <param name="next">A host of the new inventory.</param>
     public Pair<Host> Find(Host next) =>
@@ -77,6 +89,12 @@ internal sealed partial class HostPairs
         return value.ReplaceStrings(text => ReplaceWord(text, old, next));
     }
 
+    private static IEnumerable<Level> ListLevels(Agent agent)
+    {
+        for (var level = agent.Sources.Entry?.Level; level is not null; level = level.Parent)
+            yield return level;
+    }
+
     /// <summary>It uses no regular expression, because each of thousands of hosts would need its own.</summary>
     private static string ReplaceWord(string text, string old, string next)
     {
@@ -102,13 +120,10 @@ internal sealed partial class HostPairs
     private HashSet<SourceSpan> FindInheritedLines()
     {
         var hosts = _byNewPath.Values.Where(pair => pair.Relation == Relation.Same).Select(pair => pair.New!).ToList();
-        var ofLevels = List(hosts).Where(origin => origin.Level?.Kind != LevelKind.Trait);
-        var ofServers = List(hosts.FindAll(host => host.Role == Role.Server));
-        var ofClients = List(hosts.FindAll(host => host.Role == Role.Client));
+        var ofLevels = HostLines.List(hosts).Where(origin => origin.Level?.Kind != LevelKind.Trait);
+        var ofServers = HostLines.List(hosts.Where(host => host.Role == Role.Server));
+        var ofClients = HostLines.List(hosts.Where(host => host.Role == Role.Client));
         return [.. ofLevels.Concat(ofServers.Intersect(ofClients)).Select(origin => origin.Span)];
-
-        static IEnumerable<Origin> List(List<Host> some) =>
-            HostLines.List(some).Concat(HostLines.ListVariables(some.OfType<Agent>()));
     }
 
     private void Add(Pair<Host> pair)

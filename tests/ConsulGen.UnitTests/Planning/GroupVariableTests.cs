@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>
-/// A variable turns off a protection on new hosts. These cases have groups, which <c>verdicts.txt</c> can't write.
+/// A variable turns off a protection on some hosts. These cases have groups, which <c>verdicts.txt</c> can't write.
 /// </summary>
 public sealed class GroupVariableTests : IDisposable
 {
@@ -15,7 +15,7 @@ public sealed class GroupVariableTests : IDisposable
         acl: true
         vars: { debug: false }
         agent: { enable_debug: "${vars.debug}" }
-        traits: { open: { vars: { debug: true } } }
+        traits: { open: { vars: { debug: true } }, literal: { agent: { enable_debug: true } } }
         datacenters:
           dc1:
             servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
@@ -49,6 +49,30 @@ public sealed class GroupVariableTests : IDisposable
         );
 
     [Theory]
+    [InlineData("open")]
+    [InlineData("literal")]
+    public void a_new_group_inherits_the_traits_of_a_running_level(string trait)
+    {
+        const string Running = $$"""
+            web: { hosts: { {{First}} } }, db: { agent: { enable_debug: false }, hosts: { d1: { address: 10.0.3.1 } } }
+            """;
+
+        AssertVerdict(
+            Safe,
+            $$"""traits: [{{trait}}], groups: { {{Running}} }""",
+            $$"""traits: [{{trait}}], groups: { {{Running}}, api: { hosts: { {{Added}} } } }"""
+        );
+    }
+
+    [Fact]
+    public void names_say_nothing_about_the_groups_of_an_export()
+    {
+        (string Name, bool Debug)[] running = [("web-a", true), ("db-a", false)];
+
+        AssertVerdict(Safe, Export("old", running), Export("new", [.. running, ("web-b", true)]));
+    }
+
+    [Theory]
     [InlineData(Safe, true, "")]
     [InlineData(Warning, false, "")]
     [InlineData(Warning, true, ", hosts: { new1: { vars: { debug: true } } }")]
@@ -56,10 +80,31 @@ public sealed class GroupVariableTests : IDisposable
     {
         (string Name, bool Debug)[] running = [("w1", true), ("w2", ofSecond)];
 
-        AssertVerdict(verdict, Export("old", running, ""), Export("new", [.. running, ("new1", true)], written));
+        AssertVerdict(
+            verdict,
+            $$"""groups: { web: { {{Export("old", running)}} } }""",
+            $$"""groups: { web: { {{Export("new", [.. running, ("new1", true)])}}{{written}} } }"""
+        );
     }
 
-    private string Export(string side, (string Name, bool Debug)[] hosts, string written)
+    [Fact]
+    public void plain_http_is_reported_only_for_the_host_whose_variable_opens_it()
+    {
+        var path = _directory.Write(
+            "prod.yml",
+            Top.Replace("tls: true", "tls: { https: true }", StringComparison.Ordinal)
+                + """
+                    clients:
+                      vars: { bind: 127.0.0.1 }
+                      agent: { addresses: { http: "${vars.bind}" } }
+                      hosts: { w1: { address: 10.0.1.1 }, w2: { address: 10.0.1.2, vars: { bind: 0.0.0.0 } } }
+                """
+        );
+
+        Assert.Contains("The HTTP API of w2 listens on 0.0.0.0,", Tool.Run("lint", path).Out, StringComparison.Ordinal);
+    }
+
+    private string Export(string side, (string Name, bool Debug)[] hosts)
     {
         var variables = hosts.Index().ToDictionary(
             host => host.Item.Name,
@@ -67,7 +112,7 @@ public sealed class GroupVariableTests : IDisposable
         );
         var export = new { _meta = new { hostvars = variables }, web = new { hosts = variables.Keys } };
         _directory.Write($"{side}.json", JsonSerializer.Serialize(export));
-        return $$"""groups: { web: { hosts_from: { file: {{side}}.json, group: web, vars: [debug] }{{written}} } }""";
+        return $$"""hosts_from: { file: {{side}}.json, group: web, vars: [debug] }""";
     }
 
     private void AssertVerdict(string verdict, string oldClients, string newClients)

@@ -41,10 +41,12 @@ internal sealed class ProtectionGaps(DatacenterChange change, HostPairs pairs, P
         var plain = _plainPeers.Find(agent);
         if (plain is not null && protection.IsLost(plain, agent))
             return true;
-        if (protection.ListSettings(agent).SelectMany(ListOpenLines).Any(line => IsNew(line.Span)))
+        if (protection.ListSettings(agent).SelectMany(ListOpenLines).Any(line => IsOwn(line.Span)))
             return IsBehindAny(agent);
-        return IsBehindByVariable(agent, [.. protection.ListVariables(agent).Where(IsNew)], FindPeers)
+        return IsBehindByVariable(agent, [.. protection.ListVariables(agent).Where(IsOwn)], FindPeers)
             || FindPeers(agent).AllHaveMore(agent);
+
+        bool IsOwn(SourceSpan line) => IsNew(line) && !pairs.IsInheritedBy(agent, line);
 
         // The plain peer has shown that the agent's own part of a mapping is harmless.
         IEnumerable<Value> ListOpenLines(Value setting) =>
@@ -53,14 +55,16 @@ internal sealed class ProtectionGaps(DatacenterChange change, HostPairs pairs, P
 
     /// <summary>
     /// A written variable counts like a line. Ansible's export repeats the variables of a group for each host, so an
-    /// exported one is compared only with the hosts that can have the same group.
+    /// exported one is compared only with the host's group. That is unknown for a client outside of <c>groups</c>.
     /// </summary>
     /// <param name="variables">Those that decide about the protection, and that the agent doesn't inherit.</param>
     private bool IsBehindByVariable(Agent agent, List<SourceSpan> variables, Func<Agent, ProtectionRange> findGroup)
     {
         if (variables.Count == 0)
             return false;
-        return variables.TrueForAll(IsExported) ? findGroup(agent).AnyHasMore(agent) : IsBehindAny(agent);
+        if (!variables.TrueForAll(IsExported))
+            return IsBehindAny(agent);
+        return (agent.IsServer || agent.Group is not null) && findGroup(agent).AnyHasMore(agent);
 
         bool IsExported(SourceSpan variable) =>
             agent.Sources.Entry?.ListedVariables is not null
